@@ -93,10 +93,10 @@ public record CertificateExpiry(
     public static List<CertificateExpiry> of(Configuration configuration) {
         List<CertificateExpiry> ends = new ArrayList<>();
         for (ListenerConfig listener : configuration.listeners()) {
-            if (listener instanceof ListenerConfig.Http http
-                    && http.transport() instanceof ListenerConfig.Transport.Tls tls) {
-                tls.certificates().forEach(certificate -> ends.add(of(certificate, "listener " + http.name())));
-                ends.addAll(ofNames(http.name(), tls.names()));
+            ListenerConfig.Transport.Tls tls = listener.termination();
+            if (tls != null) {
+                tls.certificates().forEach(certificate -> ends.add(of(certificate, "listener " + listener.name())));
+                ends.addAll(ofNames(listener.name(), tls.names()));
             } else if (listener instanceof ListenerConfig.RateLimit inquiries && inquiries.tls() != null) {
                 ends.add(of(inquiries.tls().certificate(), "listener " + inquiries.name()));
             }
@@ -149,8 +149,8 @@ public record CertificateExpiry(
     private static List<CertificateExpiry> ofClientAuth(Configuration configuration) {
         Map<ClientAuthConfig, String> uses = new LinkedHashMap<>();
         for (ListenerConfig listener : configuration.listeners()) {
-            if (listener instanceof ListenerConfig.Http http && http.clientAuth() != null) {
-                uses.putIfAbsent(http.clientAuth(), "listener " + http.name());
+            if (listener.clientAuth() != null) {
+                uses.putIfAbsent(listener.clientAuth(), "listener " + listener.name());
             }
         }
         for (HostConfig host : configuration.hosts()) {

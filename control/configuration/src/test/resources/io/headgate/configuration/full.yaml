@@ -116,6 +116,12 @@ listeners:
     proxy-protocol: true
     timeouts: { head: 10s, idle: 1h }
     limits: { connections: 10000 }
+  redis:
+    bind: "0.0.0.0:6380"
+    protocol: tcp
+    pool: redis
+    tls: { issuer: local, names: [redis.internal], alpn: [redis] }
+    access: { allow: ["10.0.0.0/8"] }
   resolver: { bind: "127.0.0.1:5432", protocol: udp, data-plane: proxy, pool: resolvers }
   ntp: { bind: "127.0.0.1:123", protocol: udp, pool: clocks }
   envoys:
@@ -410,9 +416,13 @@ pools:
     policy: maglev
     hash: header:x-user
     persistence: { header: x-session }
-    health: { tcp: true }
+    health: { tcp: postgresql, user: monitor, port: 5432 }
     ejection: off
     endpoints: ["10.0.1.20:9000", { srv: _http._tcp.web.internal }]
+  redis:
+    tls: { verify: false }
+    health: { tcp: [{ send: "ROLE\r\n", expect: master }, { send: "515549540d0a", hex: true }] }
+    endpoints: ["10.0.1.25:6379"]
   postgres:
     policy: maglev
     hash: source

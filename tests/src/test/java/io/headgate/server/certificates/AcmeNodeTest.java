@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.server.testing.RunningStore.Run;
 import io.headgate.testkit.Await;
+import io.headgate.testkit.FreePorts;
 import io.headgate.testkit.acme.AcmeStandIn;
 import io.headgate.testkit.acme.Pebble;
+import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -66,6 +68,57 @@ class AcmeNodeTest {
                       - { match: { query: { domain: customer.example.test } }, respond: { status: 200 } }
                       - { respond: { status: 404 } }
                 """.formatted(node.dnsPort, pebbleIssuer) + hosts.indent(2));
+    }
+
+    /** The tcp listener forwards to the node's own http listener, which also answers the challenge. */
+    @Test
+    @Tag("exhaustive")
+    void aTcpListenerGetsAndRenewsItsCertificateWithoutAnyHostHavingAnIssuer() throws Exception {
+        node.configure("""
+                listeners:
+                  http: { bind: "127.0.0.1:%1$d" }
+                  db:
+                    bind: "127.0.0.1:%2$d"
+                    protocol: tcp
+                    pool: web
+                    tls: { issuer: pebble, names: [db.example.test] }
+                  local:
+                    bind: "127.0.0.1:%6$d"
+                    protocol: tcp
+                    pool: web
+                    tls: { issuer: local, names: [mq.internal] }
+                pools: { web: { endpoints: ["127.0.0.1:%1$d"] } }
+                dns:
+                  bind: ["127.0.0.1:%3$d"]
+                  zones:
+                    example.test:
+                      name-servers: [ns.example.test]
+                      records: { "*": { A: 127.0.0.1 }, ns: { A: 127.0.0.1 } }
+                issuers: { pebble: { acme: "%4$s", ca: "%5$s" } }
+                hosts: { "*": { routes: [{ respond: { body: ok } }] } }
+                """.formatted(
+                        node.httpPort,
+                        node.httpsPort,
+                        node.dnsPort,
+                        ca.directoryUrl(),
+                        pebble.directoryCaFile(),
+                        FreePorts.next()));
+        node.start();
+        node.await("mq.internal", "valid");
+        node.await("db.example.test", "valid");
+        var client = new VerifyingClient(pebble.rootFile());
+
+        try (VerifyingClient.Connection open = client.connect(node, "db.example.test")) {
+            BigInteger first = open.get();
+            assertThat(node.headgate("certs", "renew", "db.example.test").out()).contains("renewed");
+            Await.until(
+                    "the new certificate",
+                    () -> !client.get(node, "db.example.test").equals(first));
+            assertThat(open.get()).isEqualTo(first);
+        }
+        assertThat(get("https://other.example.test/")).contains("unrecognized name");
+        assertThat(node.metrics())
+                .contains("headgate_listener_handshake_failures_total{listener=\"db\",reason=\"unrecognized-name\"} 1");
     }
 
     private String get(String url) throws Exception {

@@ -119,7 +119,7 @@ public record ListenerRow(String name, @Nullable ListenerConfig config, Listener
                             counter("headgate_listener_tls_rejections_total").by("reason")),
                     time(
                             "certificateEnd",
-                            "Earliest expiry time in an https listener's certificate chains, in seconds since 1970.",
+                            "Earliest expiry time in a listener's certificate chains, in seconds since 1970.",
                             ListenerRow::certificateEnd,
                             gauge("headgate_listener_certificate_end_timestamp_seconds"),
                             notInJson()),
@@ -200,8 +200,8 @@ public record ListenerRow(String name, @Nullable ListenerConfig config, Listener
     }
 
     private @Nullable Instant certificateEnd() {
-        return config instanceof ListenerConfig.Http http
-                        && http.transport() instanceof ListenerConfig.Transport.Tls tls
+        ListenerConfig.Transport.Tls tls = config == null ? null : config.termination();
+        return tls != null
                 ? Stream.concat(
                                 tls.certificates().stream().map(ListenerConfig.Certificate::served),
                                 tls.names().certificates().stream().flatMap(named -> named.keys().stream()))
@@ -222,12 +222,12 @@ public record ListenerRow(String name, @Nullable ListenerConfig config, Listener
         return refused;
     }
 
-    /** An https listener also reports zeros for the {@code expected} reasons, so that the first increase is seen. */
+    /** A TLS listener also reports zeros for the {@code expected} reasons, so that the first increase is seen. */
     private Map<String, Long> byReason(Map<TlsRejection, Long> counts, Set<TlsRejection> expected) {
         Map<String, Long> byReason = new LinkedHashMap<>();
         for (TlsRejection reason : TlsRejection.values()) {
             long count = counts.getOrDefault(reason, 0L);
-            if (count > 0 || (protocol().equals("https") && expected.contains(reason))) {
+            if (count > 0 || (config != null && config.termination() != null && expected.contains(reason))) {
                 byReason.put(reason.code(), count);
             }
         }

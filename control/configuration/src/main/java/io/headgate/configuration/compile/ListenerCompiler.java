@@ -43,7 +43,14 @@ final class ListenerCompiler {
             case ListenerConfig.Http http -> http(http, hosts.apply(http));
             case ListenerConfig.Tcp tcp -> tcp(tcp);
             case ListenerConfig.Udp udp ->
-                new UdpListener(udp.name(), udp.bind(), shares(udp.shares()), udp.idleTimeout(), udp.sessions(), drain);
+                new UdpListener(
+                        udp.name(),
+                        udp.bind(),
+                        shares(udp.shares()),
+                        udp.idleTimeout(),
+                        udp.sessions(),
+                        drain,
+                        udp.access());
             case ListenerConfig.Kernel _, ListenerConfig.RateLimit _ ->
                 throw new IllegalArgumentException(config + " (expected: a listener of the data plane)");
         };
@@ -98,7 +105,8 @@ final class ListenerCompiler {
                 drain);
     }
 
-    private TcpListener tcp(ListenerConfig.Tcp config) {
+    private TcpListener tcp(ListenerConfig.Tcp config) throws IOException {
+        ListenerConfig.TcpTls tls = config.tls();
         return new TcpListener(
                 config.name(),
                 config.bind(),
@@ -112,7 +120,9 @@ final class ListenerCompiler {
                 config.headTimeout(),
                 config.idleTimeout(),
                 config.connections(),
-                drain);
+                drain,
+                tls == null ? null : tlsCompiler.termination(config.name(), tls),
+                config.access());
     }
 
     private TcpListener.Target byServerName(List<ListenerConfig.ServerName> names, @Nullable String otherwise) {

@@ -12,6 +12,7 @@ import io.headgate.proxy.tls.ClientAuthPolicy;
 import io.headgate.proxy.tls.HostTls;
 import io.headgate.proxy.tls.ServerNameTable;
 import io.headgate.proxy.tls.ServerTls;
+import io.headgate.proxy.tls.TcpTermination;
 import io.headgate.proxy.tls.TlsParameters;
 import java.io.IOException;
 import java.util.HashMap;
@@ -54,20 +55,43 @@ final class ListenerTlsCompiler {
     }
 
     ServerTls listener(ListenerConfig.Http config, ListenerConfig.Transport.Tls transport) throws IOException {
-        ServerTls.MinVersion minVersion = switch (transport.minVersion()) {
+        var parameters =
+                TlsParameters.forHttp(minVersion(transport), config.http2(), transport.ciphers(), transport.groups());
+        return listener(config.name(), transport, parameters, transport.defaultSni());
+    }
+
+    /** Many clients of TCP services send no SNI name. Without files, they get the first managed certificate. */
+    TcpTermination termination(String listener, ListenerConfig.TcpTls config) throws IOException {
+        ListenerConfig.Transport.Tls settings = config.settings();
+        List<String> managed = config.names().stream().map(Object::toString).toList();
+        String defaultName = settings.defaultSni();
+        if (defaultName == null && settings.certificates().isEmpty() && !managed.isEmpty()) {
+            defaultName = managed.getFirst();
+        }
+        var parameters = new TlsParameters(minVersion(settings), config.alpn(), settings.ciphers(), settings.groups());
+        return new TcpTermination(listener(listener, settings, parameters, defaultName), Set.copyOf(managed));
+    }
+
+    private static ServerTls.MinVersion minVersion(ListenerConfig.Transport.Tls transport) {
+        return switch (transport.minVersion()) {
             case TLS_1_2 -> ServerTls.MinVersion.TLS_1_2;
             case TLS_1_3 -> ServerTls.MinVersion.TLS_1_3;
         };
+    }
+
+    private ServerTls listener(
+            String name, ListenerConfig.Transport.Tls transport, TlsParameters parameters, @Nullable String defaultName)
+            throws IOException {
         ServerTls tls = ServerTls.of(
                         transport.certificates().stream()
                                 .map(ListenerConfig.Certificate::served)
                                 .toList(),
-                        TlsParameters.forHttp(minVersion, config.http2(), transport.ciphers(), transport.groups()),
+                        parameters,
                         policy(transport.clientAuth()),
-                        previousListeners.get(config.name()))
-                .withNames(table(config.name(), transport.names()))
-                .withDefaultName(transport.defaultSni());
-        listeners.put(config.name(), tls);
+                        previousListeners.get(name))
+                .withNames(table(name, transport.names()))
+                .withDefaultName(defaultName);
+        listeners.put(name, tls);
         return tls;
     }
 

@@ -273,7 +273,8 @@ final class PoolCompiler {
                                 .toList(),
                         body,
                         host);
-            case HealthCheckConfig.Tcp _ -> new HealthCheck.Probe.Tcp();
+            case HealthCheckConfig.Tcp tcp ->
+                tcp.script() == null ? new HealthCheck.Probe.Tcp() : new HealthCheck.Probe.Script(tcp.script());
             case HealthCheckConfig.Grpc grpc -> new HealthCheck.Probe.Grpc(grpc.service());
             case HealthCheckConfig.Udp udp ->
                 new HealthCheck.Probe.Udp(udp.sendHex(), udp.expectHex(), udp.needsReply());

@@ -5,11 +5,13 @@ import io.headgate.configuration.model.ListenerConfig.Transport;
 import io.headgate.dns.wire.DnsName;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>an exact name that a wildcard certificate of the same issuer covers;
  *   <li>{@code *} and the wildcards of a host with {@code on-demand}, whose names are certified one by one.
  * </ul>
+ *
+ * <p>So does each of a tcp listener's {@code tls.names}, unless a host or an earlier listener has ordered it.
  */
 public final class CertificatePlan {
 
@@ -51,6 +55,9 @@ public final class CertificatePlan {
      */
     public record OnDemandHost(HostPattern host, IssuerConfig issuer, HostTlsConfig.OnDemand settings) {}
 
+    /** The port of TLS-ALPN-01. A tcp listener on another one is unlikely to be reached by a CA. */
+    public static final int ALPN_CHALLENGE_PORT = 443;
+
     private final Map<String, IssuerConfig> issuers = new HashMap<>();
     private final Map<HostPattern, HostConfig> hosts = new HashMap<>();
     private final Map<HostPattern, OnDemandHost> onDemandHosts = new HashMap<>();
@@ -65,7 +72,10 @@ public final class CertificatePlan {
         configuration.hosts().forEach(host -> host.names().forEach(name -> hosts.put(name, host)));
         zones = new ChallengeZones(configuration.dns());
         hasHttp = hasListener(configuration, Transport.ClearText.class);
-        hasHttps = hasListener(configuration, Transport.Tls.class);
+        hasHttps = hasListener(configuration, Transport.Tls.class)
+                || configuration.listeners().stream()
+                        .anyMatch(listener -> listener.termination() != null
+                                && listener.bind().getPort() == ALPN_CHALLENGE_PORT);
         List<Name> planned = new ArrayList<>();
         for (HostConfig host : configuration.hosts()) {
             HostTlsConfig tls = host.tls();
@@ -87,7 +97,25 @@ public final class CertificatePlan {
                 }
             }
         }
+        addListenerNames(configuration.listeners(), planned);
         names = List.copyOf(planned);
+    }
+
+    private void addListenerNames(List<ListenerConfig> listeners, List<Name> planned) {
+        Set<String> ordered = new HashSet<>();
+        planned.forEach(name -> ordered.add(name.name()));
+        for (ListenerConfig listener : listeners) {
+            if (listener instanceof ListenerConfig.Tcp tcp && tcp.tls() != null && tcp.issuer() != null) {
+                IssuerConfig issuer = Objects.requireNonNull(issuers.get(tcp.issuer()), tcp.issuer());
+                for (HostPattern name : tcp.tls().names()) {
+                    boolean isCovered =
+                            name instanceof HostPattern.Exact(var exact) && isCoveredByWildcard(exact, issuer);
+                    if (!isCovered && ordered.add(name.toString())) {
+                        planned.add(plan(name.toString(), issuer));
+                    }
+                }
+            }
+        }
     }
 
     /** Returns the plan of a configuration. {@link Configuration#hasIssuers} tells more cheaply whether it is empty. */

@@ -70,9 +70,10 @@ public record Configuration(
         return objects.all(kind);
     }
 
-    /** Returns whether any host gets its certificates from an issuer. Linear time. */
+    /** Returns whether any host or listener gets its certificates from an issuer. Linear time. */
     public boolean hasIssuers() {
-        return hosts.stream().anyMatch(host -> host.issuer() != null);
+        return hosts.stream().anyMatch(host -> host.issuer() != null)
+                || listeners.stream().anyMatch(listener -> listener.issuer() != null);
     }
 
     /** Returns whether any listener or host asks clients for certificates. Linear time. */

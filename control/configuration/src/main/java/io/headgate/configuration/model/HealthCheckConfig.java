@@ -2,6 +2,7 @@ package io.headgate.configuration.model;
 
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.IntRange;
+import io.headgate.proxy.script.TcpScript;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -49,8 +50,12 @@ public sealed interface HealthCheckConfig {
         }
     }
 
-    /** A connection is accepted. */
-    record Tcp(Target target, Schedule schedule) implements HealthCheckConfig {}
+    /**
+     * A TCP connection.
+     *
+     * @param script null if it only has to be accepted
+     */
+    record Tcp(@Nullable TcpScript script, Target target, Schedule schedule) implements HealthCheckConfig {}
 
     /** {@code grpc.health.v1.Health/Check} answers SERVING; {@code service} may be empty: the whole server. */
     record Grpc(String service, Target target, Schedule schedule) implements HealthCheckConfig {}

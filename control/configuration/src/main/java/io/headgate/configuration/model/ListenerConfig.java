@@ -8,6 +8,7 @@ import io.headgate.configuration.yaml.SizeRange;
 import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.nftables.KernelListener;
 import io.headgate.pki.CertifiedKey;
+import io.headgate.proxy.message.AddressPolicy;
 import io.headgate.proxy.route.SocketFile;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -43,6 +44,25 @@ public sealed interface ListenerConfig {
         return null;
     }
 
+    /** Returns the TLS settings of an https listener or of a tcp listener that terminates TLS; otherwise null. */
+    default Transport.@Nullable Tls termination() {
+        if (this instanceof Tcp tcp) {
+            return tcp.tls == null ? null : tcp.tls.settings;
+        }
+        return this instanceof Http http && http.transport instanceof Transport.Tls tls ? tls : null;
+    }
+
+    /** Returns the policy for client certificates of the {@link #termination}, or null. */
+    default @Nullable ClientAuthConfig clientAuth() {
+        Transport.Tls tls = termination();
+        return tls == null ? null : tls.clientAuth();
+    }
+
+    /** Returns the issuer of a tcp listener's managed certificates, or null. Those of https belong to its hosts. */
+    default @Nullable String issuer() {
+        return this instanceof Tcp tcp && tcp.tls != null ? tcp.tls.issuer : null;
+    }
+
     /** Returns the address or the Unix socket as a configuration writes it. */
     default String address() {
         SocketFile file = socketFile();
@@ -66,8 +86,10 @@ public sealed interface ListenerConfig {
                         tcp.proxyProtocolFrom,
                         tcp.headTimeout,
                         tcp.idleTimeout,
-                        tcp.connections);
-            case Udp udp -> new Udp(source(), name(), bind, udp.shares, udp.idleTimeout, udp.sessions);
+                        tcp.connections,
+                        tcp.tls,
+                        tcp.access);
+            case Udp udp -> new Udp(source(), name(), bind, udp.shares, udp.idleTimeout, udp.sessions, udp.access);
             case Kernel kernel -> new Kernel(source(), name(), bind, kernel.transport, kernel.dataPlane, kernel.pool);
             case RateLimit service ->
                 new RateLimit(
@@ -157,11 +179,6 @@ public sealed interface ListenerConfig {
                 case Transport.ClearText _ -> "http";
                 case Transport.Tls _ -> "https";
             };
-        }
-
-        /** Returns the listener's policy for client certificates, or null. */
-        public @Nullable ClientAuthConfig clientAuth() {
-            return transport instanceof Transport.Tls tls ? tls.clientAuth() : null;
         }
 
         /**
@@ -313,9 +330,12 @@ public sealed interface ListenerConfig {
      * A listener that forwards TCP connections.
      *
      * @param proxyProtocolFrom the peers that first send a PROXY header with the client's address; empty for none
-     * @param headTimeout the timeout for the data read before an endpoint is chosen: a PROXY header or a ClientHello
+     * @param headTimeout the timeout for the data read before an endpoint is chosen: a PROXY header, a ClientHello, or
+     *     the whole TLS handshake
      * @param idleTimeout the maximum time without a byte in either direction
      * @param connections the maximum number of concurrent connections
+     * @param tls null if TLS is not terminated
+     * @param access null if all clients are allowed
      */
     record Tcp(
             SourcePosition source,
@@ -326,7 +346,9 @@ public sealed interface ListenerConfig {
             List<CidrBlock> proxyProtocolFrom,
             Duration headTimeout,
             Duration idleTimeout,
-            int connections)
+            int connections,
+            @Nullable TcpTls tls,
+            @Nullable AddressPolicy access)
             implements Layer4 {
         public static final Duration DEFAULT_HEAD = Duration.ofSeconds(10);
         public static final Duration DEFAULT_IDLE = Duration.ofHours(1);
@@ -338,6 +360,31 @@ public sealed interface ListenerConfig {
             CONNECTIONS.check("connections", connections);
         }
 
+        /** Creates a listener without TLS, for all clients. */
+        public Tcp(
+                SourcePosition source,
+                String name,
+                InetSocketAddress bind,
+                @Nullable SocketFile socketFile,
+                Target target,
+                List<CidrBlock> proxyProtocolFrom,
+                Duration headTimeout,
+                Duration idleTimeout,
+                int connections) {
+            this(
+                    source,
+                    name,
+                    bind,
+                    socketFile,
+                    target,
+                    proxyProtocolFrom,
+                    headTimeout,
+                    idleTimeout,
+                    connections,
+                    /* tls= */ null,
+                    /* access= */ null);
+        }
+
         @Override
         public String protocol() {
             return "tcp";
@@ -346,6 +393,24 @@ public sealed interface ListenerConfig {
         @Override
         public Set<String> pools() {
             return target.pools();
+        }
+    }
+
+    /**
+     * The TLS termination of a tcp listener.
+     *
+     * @param alpn the application protocols, in order of preference; empty to negotiate none
+     * @param issuer null if only the certificates in {@code settings} are served
+     * @param names the names and wildcards that get certificates from the issuer
+     */
+    record TcpTls(
+            Transport.Tls settings,
+            List<String> alpn,
+            @Nullable String issuer,
+            List<HostPattern> names) {
+        public TcpTls {
+            alpn = List.copyOf(alpn);
+            names = List.copyOf(names);
         }
     }
 
@@ -376,7 +441,7 @@ public sealed interface ListenerConfig {
         }
 
         /**
-         * To the pool of the name that a TLS client asks for, which is read and not decrypted.
+         * To the pool of the name that a TLS client asks for in its ClientHello.
          *
          * @param names at least one, no pattern twice; the most exact one wins
          * @param otherwise for other names, for clients that give none, and for what is not TLS; null: these are closed
@@ -441,6 +506,7 @@ public sealed interface ListenerConfig {
      * @param shares where sessions go; YAML can express only one pool
      * @param idleTimeout how long a client keeps its endpoint without a datagram in either direction
      * @param sessions clients that have an endpoint, at a time
+     * @param access null if all clients are allowed
      */
     record Udp(
             SourcePosition source,
@@ -448,7 +514,8 @@ public sealed interface ListenerConfig {
             InetSocketAddress bind,
             List<Share> shares,
             Duration idleTimeout,
-            int sessions)
+            int sessions,
+            @Nullable AddressPolicy access)
             implements Layer4 {
         public static final Duration DEFAULT_IDLE = Duration.ofSeconds(30);
 
@@ -458,14 +525,15 @@ public sealed interface ListenerConfig {
             CONNECTIONS.check("sessions", sessions);
         }
 
+        /** Creates a listener for all clients. */
         public Udp(
                 SourcePosition source,
                 String name,
                 InetSocketAddress bind,
-                String pool,
+                List<Share> shares,
                 Duration idleTimeout,
                 int sessions) {
-            this(source, name, bind, List.of(new Share(pool, 1)), idleTimeout, sessions);
+            this(source, name, bind, shares, idleTimeout, sessions, /* access= */ null);
         }
 
         @Override
@@ -601,7 +669,7 @@ public sealed interface ListenerConfig {
         record ClearText(@Nullable HttpsRedirect redirect) implements Transport {}
 
         /**
-         * Protocol {@code https}.
+         * Protocol {@code https}, and the part of its settings that a tcp listener shares.
          *
          * @param certificates in order of preference; may be empty if a host of the listener has an issuer
          * @param ciphers IANA names of the TLS 1.2 suites, in order of preference; empty: the defaults

@@ -11,8 +11,14 @@ import io.headgate.configuration.model.PoolConfig;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.TextRule;
+import io.headgate.configuration.yaml.YamlNode;
 import io.headgate.configuration.yaml.YamlSection;
 import io.headgate.configuration.yaml.YamlValue;
+import io.headgate.proxy.script.MysqlScript;
+import io.headgate.proxy.script.PostgresqlScript;
+import io.headgate.proxy.script.RedisScript;
+import io.headgate.proxy.script.SendExpectScript;
+import io.headgate.proxy.script.TcpScript;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,6 +50,11 @@ final class HealthCheckReader {
 
     private static final TextRule PAYLOAD_HEX = new TextRule(
             Pattern.compile("(?:[0-9A-Fa-f]{2})+"), 1_024, "1..512 pairs of hexadecimal digits, such as \"1b00\"");
+
+    private static final TextRule USER =
+            new TextRule(Pattern.compile("[ -~]+"), 63, "a user name of 1..63 ASCII characters");
+
+    private static final List<String> PRESETS = List.of("postgresql", "mysql", "redis");
 
     /** Headers that describe the probe's connection or body, which are not configurable. */
     private static final Set<String> RESERVED_HEADERS = Set.of(
@@ -87,6 +98,7 @@ final class HealthCheckReader {
         var host = section.read("host", value -> value.text(TextRule.HOST));
         String method = section.read("method", DEFAULT_METHOD, HealthCheckReader::method);
         Map<String, String> headers = section.read("headers", Map.of(), HealthCheckReader::headers);
+        String user = section.read("user", value -> value.text(USER));
         String kind = section.exactlyOne("http", "tcp", "grpc", "udp", "dns", "command");
         Target target = target(section, kind);
         if (kind == null) {
@@ -96,6 +108,10 @@ final class HealthCheckReader {
             for (String key : List.of("status", "body", "host", "method", "headers")) {
                 section.conflict(key, "applies only to http checks, and this is a " + kind + " check");
             }
+        }
+        YamlValue tcp = section.find("tcp");
+        if (tcp == null || !(tcp.isWord("postgresql") || tcp.isWord("mysql"))) {
+            section.conflict("user", "applies only to tcp: postgresql and tcp: mysql");
         }
         return switch (kind) {
             case "http" -> {
@@ -112,7 +128,7 @@ final class HealthCheckReader {
                 yield section.read("command", value -> command(value, schedule));
             }
             case "tcp" ->
-                section.read("tcp", value -> value.isTrue() ? new HealthCheckConfig.Tcp(target, schedule) : null);
+                new HealthCheckConfig.Tcp(section.read("tcp", value -> script(value, user)), target, schedule);
             case "udp" -> section.read("udp", value -> value.object(udp -> udp(udp, target, schedule)));
             case "dns" -> {
                 String name = section.read("dns", HealthCheckReader::queryName);
@@ -191,6 +207,59 @@ final class HealthCheckReader {
         }
         String name = text.endsWith(".") ? text.substring(0, text.length() - 1) : text;
         return TextRule.HOST.accepts(name) ? name : value.wrong(TextRule.HOST.expected());
+    }
+
+    /** Returns null for {@code true}, and after an error. */
+    private static @Nullable TcpScript script(YamlValue value, @Nullable String user) {
+        if (value.isWord("postgresql")) {
+            return new PostgresqlScript(user == null ? PostgresqlScript.DEFAULT_USER : user);
+        }
+        if (value.isWord("mysql")) {
+            return new MysqlScript(user == null ? MysqlScript.DEFAULT_USER : user);
+        }
+        if (value.isWord("redis")) {
+            return new RedisScript();
+        }
+        if (value.isScalar()) {
+            boolean isTrue = !value.isText() && value.shown().equalsIgnoreCase("true");
+            return isTrue
+                    ? null
+                    : value.wrong(
+                            PRESETS, "true, postgresql, mysql, redis, or steps such as { send: PING, expect: PONG }");
+        }
+        List<YamlValue> written = value.isMapping() ? List.of(value) : value.items();
+        if (written.isEmpty() || written.size() > SendExpectScript.MAX_STEPS) {
+            return value.error(Kind.VALUE, written.size() + " steps (expected: 1.." + SendExpectScript.MAX_STEPS + ")");
+        }
+        List<SendExpectScript.Step> steps = new ArrayList<>();
+        for (YamlValue item : written) {
+            SendExpectScript.Step step = item.object(HealthCheckReader::step);
+            if (step != null) {
+                steps.add(step);
+            }
+        }
+        return steps.isEmpty() ? null : new SendExpectScript(steps);
+    }
+
+    private static SendExpectScript.Step step(YamlSection section) {
+        boolean isHex = section.flag("hex", false);
+        String send = section.read("send", "", value -> confidentialPayloadHex(value, isHex));
+        String expect = section.read("expect", "", value -> payloadHex(value, isHex));
+        if (!section.has("send") && !section.has("expect")) {
+            section.missingOneOf("send", "expect");
+        }
+        return new SendExpectScript.Step(send, expect);
+    }
+
+    /** An error does not quote the text, which may contain a password. */
+    private static @Nullable String confidentialPayloadHex(YamlValue value, boolean isHex) {
+        TextRule rule = isHex ? PAYLOAD_HEX : PAYLOAD;
+        if (!value.isText()) {
+            return value.error(Kind.TYPE, "the value is not text (expected: " + rule.expected() + ", in quotes)");
+        }
+        return value.node() instanceof YamlNode.Scalar scalar && rule.accepts(scalar.text())
+                ? payloadHex(value, isHex)
+                : value.error(Kind.VALUE, "the text is invalid (expected: " + rule.expected() + ")");
     }
 
     private static @Nullable HealthCheckConfig udp(YamlSection section, Target target, Schedule schedule) {

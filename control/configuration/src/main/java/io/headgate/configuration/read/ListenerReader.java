@@ -1,5 +1,7 @@
 package io.headgate.configuration.read;
 
+import io.headgate.configuration.filter.access.AccessFilterType;
+import io.headgate.configuration.filter.access.AccessPolicy;
 import io.headgate.configuration.model.CidrBlock;
 import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.configuration.model.HostPattern;
@@ -156,7 +158,7 @@ public final class ListenerReader {
             @Nullable InetSocketAddress bind,
             @Nullable SocketFile socket,
             Protocol protocol) {
-        onlyWith(section, protocol, "tcp or udp", "pool", "data-plane");
+        onlyWith(section, protocol, "tcp or udp", "pool", "data-plane", "access");
         onlyWith(section, protocol, "tcp", "sni");
         onlyWith(section, protocol, "rate-limit", "domains", "client-ca");
         var transport = protocol == Protocol.HTTP ? clearText(section) : tls(section);
@@ -191,7 +193,7 @@ public final class ListenerReader {
     }
 
     private static Transport clearText(YamlSection section) {
-        onlyWith(section, Protocol.HTTP, "https or rate-limit", "certificates", "tls");
+        onlyWith(section, Protocol.HTTP, "https, tcp or rate-limit", "certificates", "tls");
         return new Transport.ClearText(section.read("redirect-to-https", ListenerReader::redirect));
     }
 
@@ -287,7 +289,11 @@ public final class ListenerReader {
             Protocol protocol,
             DataPlane dataPlane) {
         refuseHttp(section, protocol);
-        for (String key : List.of("sni", "trusted-proxies", "proxy-protocol", "timeouts", "limits")) {
+        var keys = new ArrayList<>(List.of("sni", "trusted-proxies", "proxy-protocol", "timeouts", "limits", "access"));
+        if (protocol == Protocol.TCP) {
+            keys.addAll(List.of("certificates", "tls"));
+        }
+        for (String key : keys) {
             section.conflict(
                     key,
                     "requires data-plane proxy. With data-plane " + dataPlane.word()
@@ -317,6 +323,8 @@ public final class ListenerReader {
         }
         var timeouts = section.object("timeouts", ListenerReader::tcpTimeouts);
         var connections = section.object("limits", limits -> layer4Limits(limits, Protocol.TCP));
+        var termination = termination(section, entry);
+        var access = access(section);
         if (bind == null || target == null || timeouts == null || connections == null) {
             return null;
         }
@@ -329,7 +337,29 @@ public final class ListenerReader {
                 proxies,
                 timeouts.head(),
                 timeouts.idle(),
-                connections);
+                connections,
+                termination,
+                access);
+    }
+
+    private ListenerConfig.@Nullable TcpTls termination(YamlSection section, Named entry) {
+        List<Certificate> certificates = section.read("certificates", List.of(), this::certificates);
+        YamlValue written = section.find("tls");
+        if (!section.has("certificates")) {
+            if (written == null) {
+                return null;
+            }
+            if (written.isMapping() && written.peek("issuer") == null) {
+                entry.refuseName(
+                        Kind.CONFLICT,
+                        "this listener has tls but no certificate. Add certificates, or tls.issuer and tls.names.");
+            }
+        }
+        return section.object("tls", settings -> tls.readForTcp(settings, certificates));
+    }
+
+    private static @Nullable AccessPolicy access(YamlSection section) {
+        return section.read("access", value -> value.object(AccessFilterType::policy));
     }
 
     private @Nullable ListenerConfig udp(YamlSection section, Named entry, @Nullable InetSocketAddress bind) {
@@ -343,14 +373,18 @@ public final class ListenerReader {
             return timeouts.duration("idle", ListenerConfig.Udp.DEFAULT_IDLE, ListenerConfig.IDLE);
         });
         var sessions = section.object("limits", limits -> layer4Limits(limits, Protocol.UDP));
+        var access = access(section);
         if (bind == null || pool == null || idle == null || sessions == null) {
             return null;
         }
-        return new ListenerConfig.Udp(entry.keyAt(), entry.name(), bind, pool, idle, sessions);
+        return new ListenerConfig.Udp(
+                entry.keyAt(), entry.name(), bind, List.of(new ListenerConfig.Share(pool, 1)), idle, sessions, access);
     }
 
     private static void refuseHttp(YamlSection section, Protocol protocol) {
-        onlyWith(section, protocol, "https or rate-limit", "certificates", "tls");
+        if (protocol == Protocol.UDP) {
+            onlyWith(section, protocol, "https, tcp or rate-limit", "certificates", "tls");
+        }
         onlyWith(section, protocol, "http", "redirect-to-https");
         onlyWith(section, protocol, "http or https", "http2", "header-underscores");
         onlyWith(section, protocol, "rate-limit", "domains", "client-ca");

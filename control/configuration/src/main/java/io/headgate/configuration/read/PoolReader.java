@@ -222,7 +222,10 @@ final class PoolReader {
         if (layer4 != null) {
             section.conflict(
                     "rate-limits", layer4 + " uses this pool and does not parse requests. Remove rate-limits.");
-            section.conflict("tls", layer4 + " uses this pool and forwards bytes unchanged. Remove tls.");
+            String packets = users.ofPackets(name);
+            if (packets != null) {
+                section.conflict("tls", packets + " uses this pool and forwards packets unchanged. Remove tls.");
+            }
             section.conflict(
                     "forward-client-certificate",
                     layer4 + " uses this pool and does not parse requests. Remove forward-client-certificate.");

@@ -52,7 +52,7 @@ final class RateLimitListenerReader {
 
     ListenerConfig.@Nullable RateLimit read(YamlSection section, Named entry, @Nullable InetSocketAddress bind) {
         var protocol = Protocol.RATE_LIMIT;
-        ListenerReader.onlyWith(section, protocol, "tcp or udp", "pool", "data-plane");
+        ListenerReader.onlyWith(section, protocol, "tcp or udp", "pool", "data-plane", "access");
         ListenerReader.onlyWith(section, protocol, "tcp", "sni");
         ListenerReader.onlyWith(section, protocol, "http", "redirect-to-https");
         ListenerReader.onlyWith(section, protocol, "http or https", "http2", "header-underscores");
@@ -92,11 +92,12 @@ final class RateLimitListenerReader {
             ListenerReader.onlyWith(
                     tls,
                     ListenerReader.Protocol.RATE_LIMIT,
-                    "https",
+                    "https or tcp",
                     "ciphers",
                     "groups",
                     "client-auth",
                     "default-sni");
+            ListenerReader.onlyWith(tls, ListenerReader.Protocol.RATE_LIMIT, "tcp", "issuer", "names", "alpn");
             return tls.word("min-version", TlsVersion.TLS_1_2, TlsVersion.values());
         });
         return certificate == null || minVersion == null || (section.has("client-ca") && authority == null)

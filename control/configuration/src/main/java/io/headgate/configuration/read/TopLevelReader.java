@@ -101,8 +101,9 @@ public final class TopLevelReader {
         var tunnelDrain = tunnelDrain(top, drain);
         var inquiries = new RateLimitListenerReader(limits, named.all(ObjectKind.LIMITS), files);
         var clientAuth = new ClientAuthReader(certificateFiles, sql == null ? null : sql.clientAuthority());
-        var listenerConfigs = NamedObjectsReader.all(
-                listenerNames, new ListenerReader(pools, inquiries, new ListenerTlsReader(clientAuth), files)::read);
+        var listenerTls = new ListenerTlsReader(objects.names(ObjectKind.ISSUERS), clientAuth);
+        var listenerConfigs =
+                NamedObjectsReader.all(listenerNames, new ListenerReader(pools, inquiries, listenerTls, files)::read);
         var hostConfigs = new HostReader(
                         listeners,
                         withoutHosts(listenerConfigs),
@@ -324,7 +325,8 @@ public final class TopLevelReader {
             List<ListenerConfig> listeners, List<HostConfig> hosts, Map<String, Named> entries) {
         Set<String> serving = new HashSet<>();
         hosts.forEach(host -> serving.addAll(host.listeners()));
-        boolean answersChallenges = hosts.stream().anyMatch(host -> host.issuer() != null);
+        boolean answersChallenges = hosts.stream().anyMatch(host -> host.issuer() != null)
+                || listeners.stream().anyMatch(listener -> listener.issuer() != null);
         for (ListenerConfig listener : listeners) {
             if (!(listener instanceof ListenerConfig.Http http)) {
                 continue;

@@ -33,7 +33,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CertificateReview {
     private static final int HTTP_PORT = 80;
-    private static final int HTTPS_PORT = 443;
     private static final Pattern IPV4 = Pattern.compile("[0-9]{1,3}(\\.[0-9]{1,3}){3}");
 
     /** Top-level domains that are reserved (RFC 6761, 6762 and 9476, and by ICANN), or private by custom. */
@@ -70,6 +69,8 @@ public final class CertificateReview {
                         httpsListeners.put(http.name(), tls);
                     }
                 }
+            } else if (listener.termination() != null) {
+                httpsPorts.add(listener.bind().getPort());
             }
         }
     }
@@ -79,8 +80,12 @@ public final class CertificateReview {
         var review = new CertificateReview(configuration, document);
         review.requireCertificates();
         ClientAuthCoverage.review(configuration, review.entries("hosts"));
-        if (configuration.hosts().stream().anyMatch(host -> host.tls() != null)) {
-            review.hosts();
+        if (configuration.hasIssuers() || configuration.hosts().stream().anyMatch(host -> host.tls() != null)) {
+            CertificatePlan plan = CertificatePlan.of(configuration);
+            Map<String, CertificatePlan.Name> planned = new HashMap<>();
+            plan.names().forEach(name -> planned.put(name.name(), name));
+            review.hosts(plan, planned);
+            review.tcpListeners(planned);
         }
         CertificateCoverage.review(configuration, review.entries("listeners"));
     }
@@ -101,8 +106,36 @@ public final class CertificateReview {
         }
     }
 
-    private void hosts() {
-        CertificatePlan plan = CertificatePlan.of(configuration);
+    private void tcpListeners(Map<String, CertificatePlan.Name> planned) {
+        Map<String, String> issuersOfHosts = new HashMap<>();
+        for (HostConfig host : configuration.hosts()) {
+            if (host.issuer() != null) {
+                host.names().forEach(name -> issuersOfHosts.put(name.toString(), host.issuer()));
+            }
+        }
+        for (ListenerConfig listener : configuration.listeners()) {
+            if (!(listener instanceof ListenerConfig.Tcp tcp) || tcp.tls() == null || tcp.issuer() == null) {
+                continue;
+            }
+            YamlValue at = below(document, "listeners", tcp.name(), "tls", "names");
+            for (HostPattern pattern : tcp.tls().names()) {
+                CertificatePlan.Name name = planned.get(pattern.toString());
+                String first = issuersOfHosts.getOrDefault(
+                        pattern.toString(),
+                        name == null ? tcp.issuer() : name.issuer().name());
+                if (!tcp.issuer().equals(first)) {
+                    at.error(
+                            Kind.CONFLICT,
+                            pattern + " already gets its certificate from issuer " + first
+                                    + ". Use the same issuer, or another name.");
+                } else if (name != null && name.issuer() instanceof Acme issuer) {
+                    reviewName(name, issuer, at);
+                }
+            }
+        }
+    }
+
+    private void hosts(CertificatePlan plan, Map<String, CertificatePlan.Name> planned) {
         requireDelegatedDomains(plan);
         Map<HostPattern, YamlValue> written = new HashMap<>();
         for (Named entry : entries("hosts")) {
@@ -111,8 +144,6 @@ public final class CertificateReview {
                 written.put(Objects.requireNonNull(HostPattern.parse(entry.name())), tls);
             }
         }
-        Map<String, CertificatePlan.Name> planned = new HashMap<>();
-        plan.names().forEach(name -> planned.put(name.name(), name));
         for (HostConfig host : configuration.hosts()) {
             HostTlsConfig tls = host.tls();
             YamlValue at = written.get(host.pattern());
@@ -274,7 +305,7 @@ public final class CertificateReview {
     private boolean isReachable(ChallengeType kind) {
         return switch (kind) {
             case HTTP_01 -> httpPorts.contains(HTTP_PORT);
-            case TLS_ALPN_01 -> httpsPorts.contains(HTTPS_PORT);
+            case TLS_ALPN_01 -> httpsPorts.contains(CertificatePlan.ALPN_CHALLENGE_PORT);
             case DNS_01 -> true;
         };
     }

@@ -2,28 +2,74 @@ package io.headgate.configuration.tls;
 
 import io.headgate.configuration.model.HostPattern;
 import io.headgate.configuration.model.ListenerConfig.Certificate;
+import io.headgate.configuration.model.ListenerConfig.TcpTls;
 import io.headgate.configuration.model.ListenerConfig.TlsNames;
 import io.headgate.configuration.model.ListenerConfig.TlsVersion;
 import io.headgate.configuration.model.ListenerConfig.Transport;
 import io.headgate.configuration.model.TlsAlgorithms;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
+import io.headgate.configuration.yaml.DeclaredNames;
 import io.headgate.configuration.yaml.TextRule;
 import io.headgate.configuration.yaml.YamlSection;
 import io.headgate.configuration.yaml.YamlValue;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the {@code tls} key of an https listener. Used for one read of a configuration. */
+/** Reads the {@code tls} key of an https or tcp listener. Used for one read of a configuration. */
 public final class ListenerTlsReader {
+    private static final TextRule ALPN =
+            new TextRule(Pattern.compile("[!-~]+"), 255, "an ALPN protocol name, such as postgresql or mqtt");
+
+    private final DeclaredNames issuers;
     private final ClientAuthReader clientAuth;
 
-    public ListenerTlsReader(ClientAuthReader clientAuth) {
+    public ListenerTlsReader(DeclaredNames issuers, ClientAuthReader clientAuth) {
+        this.issuers = issuers;
         this.clientAuth = clientAuth;
     }
 
+    /** Reads the settings of an https listener. */
     public Transport.Tls read(YamlSection section, List<Certificate> certificates) {
+        Transport.Tls settings = settings(section, certificates);
+        for (String key : List.of("issuer", "names")) {
+            section.conflict(key, "requires protocol tcp. For https, set tls on the hosts.");
+        }
+        section.conflict("alpn", "requires protocol tcp. For https, http2 selects the protocols.");
+        return settings;
+    }
+
+    public TcpTls readForTcp(YamlSection section, List<Certificate> certificates) {
+        Transport.Tls settings = settings(section, certificates);
+        String issuer = section.read("issuer", issuers::refer);
+        List<HostPattern> names = section.read("names", List.of(), ListenerTlsReader::certifiedNames);
+        if (!section.has("names")) {
+            section.conflict("issuer", "requires names. List the names that get certificates there.");
+        }
+        if (!section.has("issuer")) {
+            section.conflict("names", "requires issuer, such as letsencrypt or local");
+        }
+        List<String> alpn = section.read("alpn", List.of(), value -> names(value, name -> name.text(ALPN)));
+        return new TcpTls(settings, alpn, issuer, names);
+    }
+
+    private static @Nullable List<HostPattern> certifiedNames(YamlValue value) {
+        if (value.isEmptyList()) {
+            return value.wrong("at least one name");
+        }
+        List<HostPattern> names = value.list(item -> {
+            String text = item.text(TextRule.ANY);
+            HostPattern name = text == null ? null : HostPattern.parse(text);
+            return text != null && (name == null || name instanceof HostPattern.Any)
+                    ? item.wrong("a name such as db.example.com or *.example.com")
+                    : name;
+        });
+        return names == null ? null : names.stream().distinct().toList();
+    }
+
+    private Transport.Tls settings(YamlSection section, List<Certificate> certificates) {
         var minVersion = section.word("min-version", TlsVersion.TLS_1_2, TlsVersion.values());
         List<String> ciphers = section.read("ciphers", List.of(), value -> names(value, ListenerTlsReader::cipher));
         List<String> groups = section.read("groups", List.of(), value -> names(value, ListenerTlsReader::group));

@@ -10,5 +10,5 @@ hosts:
 pools:
   api:
     endpoints: ["127.0.0.1:9000"]
-#> 4:5 listeners.web.certificates: requires protocol https or rate-limit, but this listener has protocol http
-#> 5:5 listeners.web.tls: requires protocol https or rate-limit, but this listener has protocol http
+#> 4:5 listeners.web.certificates: requires protocol https, tcp or rate-limit, but this listener has protocol http
+#> 5:5 listeners.web.tls: requires protocol https, tcp or rate-limit, but this listener has protocol http

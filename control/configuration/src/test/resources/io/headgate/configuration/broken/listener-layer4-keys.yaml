@@ -40,7 +40,7 @@ pools:
 #> 4:5 listeners.web.pool: requires protocol tcp or udp, but this listener has protocol http
 #> 5:5 listeners.web.sni: requires protocol tcp, but this listener has protocol http
 #> 10:5 listeners.pg.http2: requires protocol http or https, but this listener has protocol tcp
-#> 11:5 listeners.pg.certificates: requires protocol https or rate-limit, but this listener has protocol tcp
+#> 11:19 listeners.pg.certificates: an empty list (expected: at least one certificate)
 #> 12:5 listeners.pg.trusted-proxies: requires proxy-protocol: true on a tcp listener
 #> 13:17 listeners.pg.timeouts.body: requires protocol http or https, but this listener has protocol tcp
 #> 14:15 listeners.pg.limits.streams: requires protocol http or https, but this listener has protocol tcp

@@ -28,4 +28,4 @@ limits: { per-key: { rate: 1/s } }
 #> 14:32 listeners.modern.tls.ciphers: warning: has no effect with min-version 1.3, whose cipher suites are fixed
 #> 14:74 listeners.modern.tls.client-auth.ca: FOLDER/shop.key contains no certificate (expected: PEM, BEGIN CERTIFICATE)
 #> 14:89 listeners.modern.tls.client-auth.crl: FOLDER/absent.crl does not exist (expected: a PEM file)
-#> 19:12 listeners.envoys.tls.client-auth: requires protocol https, but this listener has protocol rate-limit
+#> 19:12 listeners.envoys.tls.client-auth: requires protocol https or tcp, but this listener has protocol rate-limit

@@ -9,4 +9,4 @@ pools:
   api:
     health: { htp: /healthz }
     endpoints: ["127.0.0.1:9000"]
-#> 10:15 pools.api.health.htp: unknown key, did you mean http? (expected: interval, timeout, unhealthy, healthy, status, body, host, method, headers, http, tcp, grpc, udp, dns, command, port, proxy-protocol, tls)
+#> 10:15 pools.api.health.htp: unknown key, did you mean http? (expected: interval, timeout, unhealthy, healthy, status, body, host, method, headers, user, http, tcp, grpc, udp, dns, command, port, proxy-protocol, tls)

@@ -21,7 +21,6 @@ pools:
     proxy-protocol: v3
     endpoints: ["127.0.0.1:9002"]
 #> 12:5 pools.db.hash: tcp listener pg uses this pool and does not parse requests. Use hash: source.
-#> 13:5 pools.db.tls: tcp listener pg uses this pool and forwards bytes unchanged. Remove tls.
 #> 17:5 pools.names.persistence: udp listener dns uses this pool and does not parse requests. Use persistence by source.
 #> 18:5 pools.names.proxy-protocol: udp listener dns uses this pool, but the PROXY protocol does not work over UDP. Remove proxy-protocol.
 #> 21:21 pools.api.proxy-protocol: v3, did you mean v1 or v2? (expected: one of v1, v2)

@@ -173,7 +173,7 @@ final class SandboxProxy {
         for (PoolConfig pool : pools) {
             boolean isItsRequest = pool.health() instanceof HealthCheckConfig.Http http
                     ? sent.startsWith(http.method() + " " + http.path() + " ")
-                    : pool.health() instanceof HealthCheckConfig.Tcp && sent.isEmpty();
+                    : pool.health() instanceof HealthCheckConfig.Tcp tcp && (sent.isEmpty() || tcp.script() != null);
             boolean isItsEndpoint = pool.endpoints().stream()
                     .filter(endpoint -> endpoint.site() != null && !target.equals(endpoint.site()))
                     .filter(endpoint -> to.equals(host) || to.endsWith(":" + pool.checkedPort(endpoint)))

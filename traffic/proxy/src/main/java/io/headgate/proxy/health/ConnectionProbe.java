@@ -6,6 +6,7 @@ import io.headgate.preamble.ProxyProtocolHeader;
 import io.headgate.proxy.cgi.CgiProbeCodec;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.resolve.EndpointDestination;
+import io.headgate.proxy.script.ScriptRun;
 import io.headgate.proxy.upstream.ConnectFailureText;
 import io.headgate.proxy.upstream.Pool;
 import io.headgate.proxy.upstream.Pool.HealthCheck;
@@ -14,6 +15,7 @@ import io.headgate.proxy.upstream.UpstreamStream;
 import io.headgate.proxy.upstream.UpstreamTls;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -81,6 +83,8 @@ final class ConnectionProbe {
     private final Consumer<@Nullable String> result;
     private final Channel channel;
     private boolean done;
+    /** Null unless a script has started. */
+    private @Nullable ScriptRun script;
 
     private ConnectionProbe(Channel channel, Consumer<@Nullable String> result) {
         this.channel = channel;
@@ -131,6 +135,7 @@ final class ConnectionProbe {
             }
             switch (kind) {
                 case HealthCheck.Probe.Tcp() -> probe.finish(null);
+                case HealthCheck.Probe.Script(var script) -> probe.converse(script.newRun());
                 case HealthCheck.Probe.Http http -> {
                     switch (pool.protocol()) {
                         case HTTP1 -> probe.http(http, address);
@@ -187,7 +192,8 @@ final class ConnectionProbe {
         if (!done) {
             done = true;
             channel.close();
-            result.accept(failure);
+            result.accept(
+                    script != null && !script.isDone() ? failure + ", while waiting for " + script.awaited() : failure);
         }
     }
 
@@ -209,6 +215,27 @@ final class ConnectionProbe {
     private void addHandlers(ChannelHandler... handlers) {
         for (ChannelHandler handler : handlers) {
             channel.pipeline().addBefore(LAST, null, handler);
+        }
+    }
+
+    private void converse(ScriptRun run) {
+        script = run;
+        addHandlers(new SimpleChannelInboundHandler<ByteBuf>() {
+            @Override
+            protected void channelRead0(ChannelHandlerContext context, ByteBuf data) {
+                step(run, ByteBufUtil.getBytes(data));
+            }
+        });
+        step(run, new byte[0]);
+    }
+
+    private void step(ScriptRun run, byte[] received) {
+        byte[] reply = run.step(received);
+        if (reply.length > 0) {
+            channel.writeAndFlush(Unpooled.wrappedBuffer(reply));
+        }
+        if (run.isDone()) {
+            finish(run.failure());
         }
     }
 

@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Derives the key under which nodes share the results of an endpoint's health check.
  *
- * <p>The key is the endpoint's id. If the check has a method, headers, TLS settings or a port for this endpoint, a hash
- * of these follows. A node that still serves an earlier configuration, perhaps because its release rejects those keys,
- * then does not vote on a check that it does not run. Keys are part of the gossip protocol, so they must not change
- * between releases.
+ * <p>The key is the endpoint's id. If the check has a method, headers, a script, TLS settings or a port for this
+ * endpoint, a hash of these follows. A node that still serves an earlier configuration, perhaps because its release
+ * rejects those keys, then does not vote on a check that it does not run. Keys are part of the gossip protocol, so they
+ * must not change between releases.
  */
 final class SharedCheckKey {
     private SharedCheckKey() {}
@@ -40,6 +40,9 @@ final class SharedCheckKey {
                 lines.append("method ").append(http.method()).append('\n');
             }
             new TreeMap<>(http.headers()).forEach((name, value) -> lines.append("header " + name + " " + value + "\n"));
+        }
+        if (check.probe() instanceof HealthCheck.Probe.Script(var script)) {
+            lines.append("script ").append(script.identity()).append('\n');
         }
         if (check.tls() instanceof HealthCheck.TlsMode.Own(var tls)) {
             lines.append("tls ").append(tls.describe()).append('\n');

@@ -125,8 +125,9 @@ public final class TcpAcceptor extends TimerWheel.Timer implements ListenSocket,
     }
 
     private void accepted(int descriptor) {
-        if (workerListener != null && workerListener.admits(descriptor)) {
-            workerListener.accepted(descriptor, isUnix ? local : NativeInetAddress.address(peer, 1, peer[0]), libc);
+        InetSocketAddress from = isUnix ? local : NativeInetAddress.address(peer, 1, peer[0]);
+        if (workerListener != null && workerListener.admits(descriptor, from.getAddress())) {
+            workerListener.accepted(descriptor, from, libc);
             return;
         }
         try {

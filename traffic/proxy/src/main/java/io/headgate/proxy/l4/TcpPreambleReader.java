@@ -102,6 +102,11 @@ final class TcpPreambleReader {
         return !awaitsHeader && length == start;
     }
 
+    /** Returns whether a required PROXY header is still incomplete. */
+    boolean awaitsHeader() {
+        return awaitsHeader;
+    }
+
     /** Returns the source address of the PROXY header, or null. */
     @Nullable
     InetSocketAddress source() {
@@ -119,8 +124,10 @@ final class TcpPreambleReader {
         return serverName;
     }
 
-    /** Returns the received bytes that must be forwarded to the endpoint. */
-    byte[] rest() {
-        return Arrays.copyOfRange(received, start, length);
+    /** Removes and returns the bytes after the PROXY header, which are for the endpoint or for a TLS handshake. */
+    byte[] takeRest() {
+        byte[] rest = Arrays.copyOfRange(received, start, length);
+        start = length;
+        return rest;
     }
 }

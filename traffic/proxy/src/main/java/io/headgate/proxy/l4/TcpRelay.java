@@ -11,11 +11,19 @@ import io.headgate.proxy.resolve.AddressSelector;
 import io.headgate.proxy.resolve.AddressSelector.AddressState;
 import io.headgate.proxy.route.PoolShares;
 import io.headgate.proxy.stats.DisconnectReason;
+import io.headgate.proxy.stats.ProxyEvent;
+import io.headgate.proxy.stats.TlsRejection;
+import io.headgate.proxy.tls.HandshakeFailures;
+import io.headgate.proxy.tls.TcpTermination;
+import io.headgate.proxy.tls.TlsStream;
 import io.headgate.proxy.upstream.ConnectErrors;
+import io.headgate.proxy.upstream.ConnectFailureText;
 import io.headgate.proxy.upstream.ConnectionPool;
 import io.headgate.proxy.upstream.FullBacklog;
+import io.headgate.proxy.upstream.Pool;
 import io.headgate.proxy.upstream.RelayPermit;
 import io.headgate.proxy.upstream.TiedTraffic;
+import io.headgate.proxy.upstream.UpstreamTls;
 import io.headgate.proxy.upstream.WorkerPool;
 import io.headgate.proxy.worker.DownstreamConnection;
 import io.headgate.proxy.worker.ProxyWorker;
@@ -24,6 +32,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +48,9 @@ import org.jspecify.annotations.Nullable;
  * <p>GREETING reads the connection preamble, on listeners that need a PROXY header or a ClientHello to identify or
  * route the client. Apart from that, the client is not read until an endpoint has accepted, so a failed connect can be
  * retried on another endpoint without losing data.
+ *
+ * <p>The client's TLS handshake is part of GREETING, so no endpoint sees a client that fails it. The endpoint's is part
+ * of CONNECTING. With TLS, {@code close_notify} is a half-close.
  *
  * <p>Backpressure: a socket is not read while the opposite socket has unsent data, so each direction holds at most one
  * buffer or pipe. A half-close is propagated for its direction only. A reset is propagated as a reset, after all data
@@ -78,6 +90,9 @@ public final class TcpRelay extends TimerWheel.Timer
 
     /** The bytes read before connecting. Null if the listener needs no preamble, and once they have been forwarded. */
     private @Nullable TcpPreambleReader preamble;
+
+    /** Null unless the client's TLS handshake is in progress. */
+    private TcpTermination.Start.@Nullable Handshake handshake;
 
     private @Nullable WorkerPool pool;
     private long keyHash;
@@ -149,12 +164,21 @@ public final class TcpRelay extends TimerWheel.Timer
     /** Handles an epoll event on {@code socket}. */
     void ready(TcpSocket socket, boolean writable, boolean broken) {
         switch (state) {
-            case GREETING -> readPreamble();
+            case GREETING -> {
+                if (handshake == null) {
+                    readPreamble();
+                } else {
+                    continueClientHandshake(handshake);
+                }
+            }
             case CONNECTING -> {
                 if (socket == client) {
-                    if (broken) {
+                    // The end of a TLS handshake may be unsent.
+                    if (broken || !client.writeUnsent()) {
                         close();
                     }
+                } else if (socket.tls() != null) {
+                    continueEndpointHandshake();
                 } else if (broken) {
                     addressFailed(ConnectErrors.describe(socket.pendingError()), System.nanoTime());
                 } else if (writable) {
@@ -181,7 +205,13 @@ public final class TcpRelay extends TimerWheel.Timer
     public void expired(long nowNanos) {
         switch (state) {
             case GREETING -> preambleTimedOut();
-            case CONNECTING -> addressFailed(ConnectErrors.TIMED_OUT, nowNanos);
+            case CONNECTING -> {
+                if (endpoint != null && endpoint.tls() != null) {
+                    endpointHandshakeFailed("the handshake timed out");
+                } else {
+                    addressFailed(ConnectErrors.TIMED_OUT, nowNanos);
+                }
+            }
             case PASSING -> checkLiveness(nowNanos);
             case ENDING -> endIfDelivered(nowNanos);
             case CLOSED -> {}
@@ -195,8 +225,9 @@ public final class TcpRelay extends TimerWheel.Timer
         TcpPreambleReader reader = preamble;
         ByteBuf buffer = worker.relayBuffer();
         while (reader != null && client.readable()) {
-            int length = client.read(buffer.memoryAddress(), Math.min(buffer.capacity(), reader.room()));
+            int length = client.receive(buffer.memoryAddress(), Math.min(buffer.capacity(), reader.room()));
             if (length < 0) {
+                countIncompleteHandshake(TlsRejection.OTHER);
                 close();
                 return;
             }
@@ -221,19 +252,36 @@ public final class TcpRelay extends TimerWheel.Timer
     /** A silent client goes to the default pool: in protocols such as SMTP and MySQL the server sends first. */
     private void preambleTimedOut() {
         TcpPreambleReader reader = preamble;
-        if (reader != null && reader.isSilent() && listener.shares("") != null) {
+        if (reader != null && reader.isSilent() && !terminatesTls() && listener.shares("") != null) {
             preambleComplete(reader);
         } else {
+            countIncompleteHandshake(TlsRejection.TIMEOUT);
             disconnectWith(DisconnectReason.HEAD_TIMEOUT);
         }
     }
 
     private void preambleComplete(TcpPreambleReader reader) {
-        listener.preambleComplete(this);
         destination = reader.destination();
         InetSocketAddress named = reader.source();
         source = named == null ? source : named;
-        connectTo(listener.shares(reader.serverName()), System.nanoTime());
+        TcpTermination tls = listener.listener().tls();
+        if (!listener.allows(source.getAddress())) {
+            disconnectWith(DisconnectReason.ACCESS_DENIED);
+        } else if (tls != null) {
+            startClientHandshake(tls, reader);
+        } else {
+            route();
+        }
+    }
+
+    private void route() {
+        listener.preambleComplete(this);
+        connectTo(listener.shares(serverName()), System.nanoTime());
+    }
+
+    /** Returns the client's SNI name, or the empty string. Valid until the endpoint is ready. */
+    private String serverName() {
+        return preamble == null ? "" : preamble.serverName();
     }
 
     private void connectTo(@Nullable PoolShares shares, long nowNanos) {
@@ -337,11 +385,14 @@ public final class TcpRelay extends TimerWheel.Timer
         connectToNextAddress(at, error, nowNanos);
     }
 
-    private void connectFailed(String error, long nowNanos) {
+    /** @param error null if it has been reported */
+    private void connectFailed(@Nullable String error, long nowNanos) {
         WorkerPool from = requirePool();
         RelayPermit failed = permit;
         if (upstream != null) {
-            upstream.reportConnectError(error);
+            if (error != null) {
+                upstream.reportConnectError(error);
+            }
             upstream.recordConnectFailure();
         }
         releaseEndpoint(EndpointOutcome.CONNECT_FAILURE, nowNanos);
@@ -359,13 +410,22 @@ public final class TcpRelay extends TimerWheel.Timer
     }
 
     private void connected(long nowNanos) {
+        Pool to = requirePool().pool();
+        AddressState address = Objects.requireNonNull(target);
+        Objects.requireNonNull(upstream).addresses().accepted(address);
+        UpstreamTls tls = to.tls();
+        if (tls == null) {
+            startPassing(to.proxyHeader(), nowNanos);
+        } else {
+            startEndpointHandshake(to, tls, address);
+        }
+    }
+
+    /** @param proxyHeader the version of the PROXY header that is still to be sent, or null */
+    private void startPassing(ProxyProtocolHeader.@Nullable Version proxyHeader, long nowNanos) {
         WorkerPool to = requirePool();
         TcpSocket accepted = requireEndpoint();
         state = State.PASSING;
-
-        if (target != null && upstream != null) {
-            upstream.addresses().accepted(target);
-        }
         if (permit != null) {
             permit.upstream().stats().connects++;
             // Report success now, with the connect latency: the connection's lifetime is no measure of the endpoint.
@@ -374,7 +434,7 @@ public final class TcpRelay extends TimerWheel.Timer
         lastActivityNanos = nowNanos;
         worker.wheel().arm(this, nowNanos + Math.min(listener.idleNanos(), TcpKeepAlive.POLL_NANOS));
         tried = null;
-        if (sendPreamble(to.pool().proxyHeader(), accepted)) {
+        if (sendPreamble(proxyHeader, accepted)) {
             // Both sockets may already have data, for which edge-triggered epoll reports no further event.
             relay(client, accepted, /* writable= */ false);
             if (state == State.PASSING) {
@@ -392,7 +452,7 @@ public final class TcpRelay extends TimerWheel.Timer
         }
         TcpPreambleReader reader = preamble;
         if (reader != null) {
-            buffer.writeBytes(reader.rest());
+            buffer.writeBytes(reader.takeRest());
             preamble = null;
         }
         if (buffer.isReadable() && !to.write(buffer, buffer.readableBytes(), /* isLast= */ false, worker.allocator())) {
@@ -411,6 +471,104 @@ public final class TcpRelay extends TimerWheel.Timer
     }
 
     // -----------------------------------------------------------------------------------------------------------------
+    // TLS handshakes.
+
+    private boolean terminatesTls() {
+        return handshake != null || listener.listener().tls() != null;
+    }
+
+    private void startClientHandshake(TcpTermination tls, TcpPreambleReader reader) {
+        switch (tls.start(
+                reader.takeRest(),
+                reader.serverName(),
+                worker.managedCertificates(),
+                destinationAddress().getAddress(),
+                worker.allocator())) {
+            case TcpTermination.Start.Handshake started -> {
+                handshake = started;
+                client.startTls(worker, started.stream());
+                continueClientHandshake(started);
+            }
+            case TcpTermination.Start.Rejected(var reason) -> {
+                ByteBuf alert = worker.relayBuffer().clear().writeBytes(HandshakeFailures.alert(reason));
+                var _ = client.sendOrQueue(alert, /* isMoreDue= */ false, worker.allocator());
+                clientHandshakeFailed(reason, /* certificateProblem= */ null);
+            }
+        }
+    }
+
+    private void continueClientHandshake(TcpTermination.Start.Handshake started) {
+        try {
+            if (!Objects.requireNonNull(client.tls()).handshake()) {
+                return;
+            }
+        } catch (IOException e) {
+            clientHandshakeFailed(HandshakeFailures.reasonOf(e), HandshakeFailures.certificateProblem(e));
+            return;
+        }
+        handshake = null;
+        if (started.isChallenge()) {
+            client.sendCloseNotify();
+            close();
+            return;
+        }
+        TcpTermination current = listener.listener().tls();
+        TlsRejection rejection = current == null ? null : current.check(started, System.currentTimeMillis());
+        if (rejection == null) {
+            route();
+        } else {
+            clientHandshakeFailed(rejection, "its certificate does not satisfy the listener's current policy");
+        }
+    }
+
+    private void clientHandshakeFailed(TlsRejection reason, @Nullable String certificateProblem) {
+        listener.handshakeFailed(source.getAddress(), serverName(), reason, certificateProblem);
+        close();
+    }
+
+    private void countIncompleteHandshake(TlsRejection reason) {
+        if (terminatesTls() && preamble != null && !preamble.awaitsHeader()) {
+            listener.stats().handshakeFailed(reason);
+        }
+    }
+
+    private void startEndpointHandshake(Pool to, UpstreamTls tls, AddressState address) {
+        TcpSocket socket = requireEndpoint();
+        worker.wheel().arm(this, connectStartNanos + to.timeouts().connect().toNanos());
+        ProxyProtocolHeader.Version version = to.proxyHeader();
+        if (version != null) {
+            byte[] header = ProxyProtocolHeader.write(version, source, destinationAddress());
+            // After a failed write, the handshake fails too.
+            var _ = socket.sendOrQueue(
+                    worker.relayBuffer().clear().writeBytes(header), /* isMoreDue= */ true, worker.allocator());
+        }
+        socket.startTls(worker, new TlsStream(tls.newEngine(worker.allocator(), address.address())));
+        continueEndpointHandshake();
+    }
+
+    private void continueEndpointHandshake() {
+        try {
+            if (!Objects.requireNonNull(requireEndpoint().tls()).handshake()) {
+                return;
+            }
+        } catch (IOException e) {
+            endpointHandshakeFailed(ConnectFailureText.of(e));
+            return;
+        }
+        startPassing(/* proxyHeader= */ null, System.nanoTime());
+    }
+
+    private void endpointHandshakeFailed(String reason) {
+        reportEndpointTls(reason);
+        connectFailed(/* error= */ null, System.nanoTime());
+    }
+
+    private void reportEndpointTls(String reason) {
+        String label = Objects.requireNonNull(upstream).endpoint().label();
+        worker.publish(new ProxyEvent.TlsFailed(requirePool().pool().name(), label, reason));
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
     // Relaying.
 
     /**
@@ -421,6 +579,11 @@ public final class TcpRelay extends TimerWheel.Timer
         long leftNanos = listener.idleNanos() - (nowNanos - lastActivityNanos);
         TcpSocket server = requireEndpoint();
         if (leftNanos <= 0) {
+            // With unsent data, a stream is incomplete and must not appear to have ended.
+            if (!client.blocked() && !server.blocked()) {
+                client.sendCloseNotify();
+                server.sendCloseNotify();
+            }
             disconnectWith(DisconnectReason.IDLE);
         } else if (wasClientActiveLast && server.isLost()) {
             end(client, /* reset= */ true, nowNanos);
@@ -463,15 +626,22 @@ public final class TcpRelay extends TimerWheel.Timer
                 });
                 return;
             }
-            int length = from.shouldSplice() ? from.splice(to, worker.splicePipes()) : 0;
+            int length = from.shouldSplice(to) ? from.splice(to, worker.splicePipes()) : 0;
             boolean taken = length != TcpSocket.BROKEN;
             if (length > 0) {
                 listener.stats().spliced += length;
             } else if (length == 0) {
-                length = from.read(buffer.memoryAddress(), buffer.capacity());
+                length = from.read(buffer);
                 if (length == TcpSocket.BROKEN) {
-                    end(to, /* reset= */ true, System.nanoTime());
+                    inputFailed(from, to);
                     return;
+                }
+                if (from.tls() != null) {
+                    // Records can be nearly all padding, so the work does not follow from their data.
+                    moved += buffer.capacity() - Math.max(0, length);
+                    if (length == TcpSocket.NO_DATA_YET) {
+                        continue;
+                    }
                 }
                 if (length <= 0) {
                     return;
@@ -488,6 +658,15 @@ public final class TcpRelay extends TimerWheel.Timer
         }
     }
 
+    private void inputFailed(TcpSocket from, TcpSocket to) {
+        TlsTransport tls = from.tls();
+        if (to == client && tls != null && tls.failure() != null) {
+            // In TLS 1.3, an endpoint rejects the pool's certificate only after the handshake.
+            reportEndpointTls(ConnectFailureText.of(tls.failure()));
+        }
+        end(to, /* reset= */ true, System.nanoTime());
+    }
+
     private void count(TcpSocket from, int length) {
         if (from == client) {
             listener.stats().received += length;
@@ -499,6 +678,8 @@ public final class TcpRelay extends TimerWheel.Timer
     /** Propagates the half-close of each direction, and closes the relay when both have ended. */
     private void propagateShutdown() {
         TcpSocket server = requireEndpoint();
+        server.passCloseNotify(client);
+        client.passCloseNotify(server);
         boolean clientFinished = client.inputEnded() && !server.blocked();
         boolean serverFinished = server.inputEnded() && !client.blocked();
         if (clientFinished && serverFinished) {
@@ -544,10 +725,10 @@ public final class TcpRelay extends TimerWheel.Timer
     // -----------------------------------------------------------------------------------------------------------------
     // Closing.
 
-    /** Closes a connection whose preamble is incomplete. One that has an endpoint is left to finish. */
+    /** Closes a connection whose preamble is incomplete. One with a TLS handshake or an endpoint may finish. */
     @Override
     public void drain() {
-        if (state == State.GREETING) {
+        if (state == State.GREETING && !terminatesTls()) {
             close();
         }
     }

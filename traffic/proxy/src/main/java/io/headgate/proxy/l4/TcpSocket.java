@@ -3,6 +3,7 @@ package io.headgate.proxy.l4;
 import io.headgate.proxy.io.SplicePipe;
 import io.headgate.proxy.io.TcpKeepAlive;
 import io.headgate.proxy.io.TcpSyscalls;
+import io.headgate.proxy.tls.TlsStream;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -37,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 final class TcpSocket implements EpollIoHandle {
     /** Returned by {@link #read} and {@link #splice}: the connection was reset or has otherwise failed. */
     static final int BROKEN = TcpSyscalls.BROKEN;
+
+    /** Returned by {@link #read}: TLS records without data have arrived, and more input is available. */
+    static final int NO_DATA_YET = -3;
 
     /** The approximate read size from which splicing is cheaper than copying. */
     private static final int SPLICE_THRESHOLD_BYTES = 64 * 1024;
@@ -75,6 +79,9 @@ final class TcpSocket implements EpollIoHandle {
     private final TcpRelay relay;
     /** Whether this is a Unix socket, which has none of TCP's options. */
     private boolean isUnix;
+
+    /** Null for clear text. */
+    private @Nullable TlsTransport tls;
 
     private @Nullable IoRegistration registration;
     /**
@@ -245,12 +252,46 @@ final class TcpSocket implements EpollIoHandle {
         return descriptor.isOpen();
     }
 
+    /** Encrypts all further reads and writes, once the returned transport has completed its handshake. */
+    TlsTransport startTls(ProxyWorker worker, TlsStream stream) {
+        tls = new TlsTransport(worker, this, stream);
+        return tls;
+    }
+
+    /** Returns null for clear text. */
+    @Nullable
+    TlsTransport tls() {
+        return tls;
+    }
+
     /**
-     * Reads up to {@code length} bytes into the memory at {@code address}.
+     * Reads data, decrypted if the socket uses TLS, to the start of the worker's relay buffer.
+     *
+     * @return as {@link #receive}, or {@link #NO_DATA_YET}
+     */
+    int read(ByteBuf buffer) {
+        return tls == null ? receive(buffer.memoryAddress(), buffer.capacity()) : tls.read(buffer);
+    }
+
+    /** Ends the input although the peer may not have sent FIN. */
+    void endInput() {
+        inputEnded = true;
+        readable = false;
+    }
+
+    /** Requests another {@link #read} without an event. If the input has ended, that read finds the end again. */
+    void readAgain() {
+        readsToEnd |= inputEnded;
+        inputEnded = false;
+        readable = true;
+    }
+
+    /**
+     * Reads up to {@code length} bytes of the wire into the memory at {@code address}.
      *
      * @return the number of bytes, 0 if the read would block, {@link TcpSyscalls#END} or {@link #BROKEN}
      */
-    int read(long address, int length) {
+    int receive(long address, int length) {
         int received = libc.receive(descriptor.intValue(), address, length);
         shouldSplice = received >= SPLICE_THRESHOLD_BYTES;
         if (received < 0) {
@@ -269,9 +310,9 @@ final class TcpSocket implements EpollIoHandle {
         return received;
     }
 
-    /** Returns whether {@link #splice} is worth trying before {@link #read}. */
-    boolean shouldSplice() {
-        return shouldSplice && !urgent;
+    /** Returns whether {@link #splice} is possible, and worth trying before {@link #read}. */
+    boolean shouldSplice(TcpSocket to) {
+        return shouldSplice && !urgent && tls == null && to.tls == null;
     }
 
     /**
@@ -304,13 +345,16 @@ final class TcpSocket implements EpollIoHandle {
 
     /**
      * Sends the first {@code length} bytes of {@code buffer}. After a partial write the socket keeps a copy of the
-     * remainder and is {@link #blocked}. It must not be blocked already.
+     * remainder and is {@link #blocked}. In clear text, it must not be blocked already.
      *
      * @param buffer a direct buffer; its indexes are ignored
-     * @param isLast whether this is the final data; if all of it is written, FIN is sent in the same packet
+     * @param isLast whether this is the final data; if all of it is written in clear text, FIN is sent with it
      * @return false if the connection has failed
      */
     boolean write(ByteBuf buffer, int length, boolean isLast, ByteBufAllocator allocator) {
+        if (tls != null) {
+            return tls.write(buffer, length);
+        }
         try {
             int sent = send(buffer.memoryAddress(), length, isLast);
             if (sent < length) {
@@ -321,6 +365,43 @@ final class TcpSocket implements EpollIoHandle {
             return true;
         } catch (IOException _) {
             return false;
+        }
+    }
+
+    /**
+     * Sends the readable bytes of a direct buffer as they are, after any unsent ones. Not for a socket that is spliced.
+     *
+     * @param isMoreDue whether another write or FIN follows immediately
+     * @return false if the connection has failed
+     */
+    boolean sendOrQueue(ByteBuf bytes, boolean isMoreDue, ByteBufAllocator allocator) {
+        try {
+            if (unsent == null && bytes.isReadable()) {
+                bytes.skipBytes(send(bytes.memoryAddress() + bytes.readerIndex(), bytes.readableBytes(), isMoreDue));
+            }
+        } catch (IOException _) {
+            return false;
+        }
+        if (bytes.isReadable()) {
+            unsent = (unsent == null ? allocator.directBuffer(bytes.readableBytes()) : unsent).writeBytes(bytes);
+        }
+        return true;
+    }
+
+    /**
+     * Sends {@code close_notify} if this socket uses TLS and the input of {@code source} has ended. If that was TLS
+     * without a {@code close_notify}, the stream may be truncated, and this socket's peer gets none either.
+     */
+    void passCloseNotify(TcpSocket source) {
+        if (source.inputEnded && (source.tls == null || source.tls.hasReceivedCloseNotify())) {
+            sendCloseNotify();
+        }
+    }
+
+    /** Sends {@code close_notify} if this socket uses TLS and has sent all data. It may then be {@link #blocked}. */
+    void sendCloseNotify() {
+        if (tls != null && !outputEnded && !blocked()) {
+            tls.closeOutput();
         }
     }
 
@@ -453,6 +534,9 @@ final class TcpSocket implements EpollIoHandle {
     public void close() {
         readable = false;
         dropUnsent();
+        if (tls != null) {
+            tls.release();
+        }
         try {
             descriptor.close();
         } catch (IOException _) {

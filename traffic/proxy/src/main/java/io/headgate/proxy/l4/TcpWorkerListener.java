@@ -6,10 +6,13 @@ import io.headgate.proxy.filter.EvictingBudget;
 import io.headgate.proxy.filter.NodeBudget;
 import io.headgate.proxy.io.TcpSyscalls;
 import io.headgate.proxy.io.TimerWheel;
+import io.headgate.proxy.message.AddressPolicy;
 import io.headgate.proxy.route.PoolShares;
 import io.headgate.proxy.route.TcpListener;
 import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.stats.ListenerStats;
+import io.headgate.proxy.stats.ProxyEvent;
+import io.headgate.proxy.stats.TlsRejection;
 import io.headgate.proxy.worker.ProxyWorker;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -28,6 +31,12 @@ public final class TcpWorkerListener extends TimerWheel.Timer {
      */
     private static final int PREAMBLE_LIMIT_DIVISOR = 4;
 
+    /**
+     * The least such limit of a listener that terminates TLS. Handshakes take a round trip or two, so a client that
+     * fills its connection pool has many at once.
+     */
+    private static final int MIN_HANDSHAKE_LIMIT = 1024;
+
     private final ProxyWorker worker;
     private final ListenerStats stats;
     private TcpListener listener;
@@ -35,7 +44,7 @@ public final class TcpWorkerListener extends TimerWheel.Timer {
     private final EvictingBudget.Account preambles;
     private long headNanos;
     private long idleNanos;
-    /** The connections whose preamble is incomplete, oldest first, with the times at which they began. */
+    /** The connections whose preamble or handshake is incomplete, oldest first, with the times at which they began. */
     private final SequencedMap<TcpRelay, Long> pendingPreamble = new LinkedHashMap<>();
 
     TcpWorkerListener(ProxyWorker worker, TcpListener listener, ListenerStats stats) {
@@ -47,10 +56,15 @@ public final class TcpWorkerListener extends TimerWheel.Timer {
                 .evictingBudget("preambles " + listener.name() + " " + listener.bind())
                 .open(
                         worker.loop(),
-                        () -> Math.max(1, listener().maxConnections() / PREAMBLE_LIMIT_DIVISOR),
+                        this::preambleLimit,
                         () -> pendingPreamble.firstEntry().getValue(),
                         this::evictOldestPreamble);
         adopt(listener);
+    }
+
+    private int preambleLimit() {
+        return Math.max(
+                listener.tls() == null ? 1 : MIN_HANDSHAKE_LIMIT, listener.maxConnections() / PREAMBLE_LIMIT_DIVISOR);
     }
 
     /** Switches to a new configuration. Established connections keep their endpoints. */
@@ -61,11 +75,31 @@ public final class TcpWorkerListener extends TimerWheel.Timer {
     }
 
     /** Takes a slot for a new connection, which must then be passed to {@link #accepted}, or counts its rejection. */
-    boolean admits(int descriptor) {
+    boolean admits(int descriptor, InetAddress peer) {
+        // The client behind a trusted proxy is checked after the PROXY header.
+        if (!allows(peer) && !listener.proxyProtocolFrom().contains(peer)) {
+            stats.disconnected(DisconnectReason.ACCESS_DENIED);
+            return false;
+        }
         boolean admitted =
                 worker.descriptors().admits(descriptor) && connections.tryAcquire(1, listener.maxConnections());
         stats.refused += admitted ? 0 : 1;
         return admitted;
+    }
+
+    boolean allows(InetAddress client) {
+        AddressPolicy access = listener.access();
+        return access == null || access.allows(client.getAddress());
+    }
+
+    /** Counts a failed handshake, and reports {@code certificateProblem} if there is one. */
+    void handshakeFailed(
+            InetAddress client, String serverName, TlsRejection reason, @Nullable String certificateProblem) {
+        stats.handshakeFailed(reason);
+        if (certificateProblem != null) {
+            worker.publish(new ProxyEvent.ClientRejected(
+                    listener.name(), client, serverName.isEmpty() ? null : serverName, reason, certificateProblem));
+        }
     }
 
     /** Starts the relay of an admitted connection, and takes ownership of {@code descriptor}. */
@@ -91,7 +125,7 @@ public final class TcpWorkerListener extends TimerWheel.Timer {
     @Nullable
     TcpPreambleReader pendingPreamble(InetAddress peer) {
         boolean header = listener.proxyProtocolFrom().contains(peer);
-        boolean hello = listener.target() instanceof TcpListener.Target.ByServerName;
+        boolean hello = listener.tls() != null || listener.target() instanceof TcpListener.Target.ByServerName;
         return header || hello ? new TcpPreambleReader(header, hello) : null;
     }
 

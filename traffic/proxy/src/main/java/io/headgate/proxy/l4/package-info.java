@@ -4,8 +4,8 @@
  *
  * <p>{@code Layer4Listeners} holds one worker's listeners. For TCP, {@code TcpAcceptor} accepts a connection, {@code
  * TcpPreambleReader} reads a PROXY header or ClientHello if the listener needs one, and {@code TcpRelay} passes the
- * bytes on. For UDP, {@code UdpListenSocket} receives datagrams in batches, and each client gets a {@code UdpSession}
- * with its own socket to an endpoint.
+ * bytes on, through a {@code TlsTransport} on each side that uses TLS. For UDP, {@code UdpListenSocket} receives
+ * datagrams in batches, and each client gets a {@code UdpSession} with its own socket to an endpoint.
  *
  * <h2>Design notes</h2>
  *

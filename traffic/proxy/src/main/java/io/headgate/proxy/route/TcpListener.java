@@ -1,14 +1,16 @@
 package io.headgate.proxy.route;
 
 import io.headgate.http.HostTable;
+import io.headgate.proxy.message.AddressPolicy;
 import io.headgate.proxy.message.CidrSet;
+import io.headgate.proxy.tls.TcpTermination;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The compiled configuration of a layer 4 listener that relays TCP connections unchanged.
+ * The compiled configuration of a layer 4 listener that relays TCP connections.
  *
  * @param target selects the pool of a connection
  * @param proxyProtocolFrom peers that begin with a PROXY header, which names the client
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param idle the timeout of a connection without traffic in either direction
  * @param maxConnections the limit of concurrent connections across all workers, {@code 1..}; more are closed on accept
  * @param drain how long connections may stay open after the listener is removed
+ * @param tls null if TLS is not terminated
+ * @param access null if all clients are allowed
  */
 public record TcpListener(
         String name,
@@ -26,7 +30,9 @@ public record TcpListener(
         Duration head,
         Duration idle,
         int maxConnections,
-        Duration drain)
+        Duration drain,
+        @Nullable TcpTermination tls,
+        @Nullable AddressPolicy access)
         implements Listener {
 
     public TcpListener {
@@ -39,7 +45,7 @@ public record TcpListener(
         }
     }
 
-    /** Creates a listener on an IP address. */
+    /** Creates a listener on an IP address, without TLS and for all clients. */
     public TcpListener(
             String name,
             InetSocketAddress bind,
@@ -49,7 +55,18 @@ public record TcpListener(
             Duration idle,
             int maxConnections,
             Duration drain) {
-        this(name, bind, /* socketFile= */ null, target, proxyProtocolFrom, head, idle, maxConnections, drain);
+        this(
+                name,
+                bind,
+                /* socketFile= */ null,
+                target,
+                proxyProtocolFrom,
+                head,
+                idle,
+                maxConnections,
+                drain,
+                /* tls= */ null,
+                /* access= */ null);
     }
 
     /** The rule that selects a connection's pool. */

@@ -1,8 +1,10 @@
 package io.headgate.proxy.route;
 
+import io.headgate.proxy.message.AddressPolicy;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The compiled configuration of a layer 4 listener that relays UDP datagrams unchanged. One client's datagrams and
@@ -12,9 +14,16 @@ import java.util.Objects;
  * @param maxSessions the limit of concurrent sessions across all workers, {@code 1..}; at the limit, a new session
  *     evicts the one that has been idle longest
  * @param drain how long sessions may continue after the listener is removed
+ * @param access decides which clients may start a session; null if all may
  */
 public record UdpListener(
-        String name, InetSocketAddress bind, PoolShares pools, Duration idle, int maxSessions, Duration drain)
+        String name,
+        InetSocketAddress bind,
+        PoolShares pools,
+        Duration idle,
+        int maxSessions,
+        Duration drain,
+        @Nullable AddressPolicy access)
         implements Listener {
 
     public UdpListener {

@@ -31,7 +31,9 @@ public enum DisconnectReason {
     /** The UDP session was evicted to make room for a new one. */
     EVICTED("evicted"),
     /** The drain timeout of a closed listener expired. */
-    DRAIN("drain");
+    DRAIN("drain"),
+    /** The listener's {@code access} does not allow the client's address. */
+    ACCESS_DENIED("access-denied");
 
     /** The reasons that a tie to a data store causes. Routes count them too. */
     public static final List<DisconnectReason> OF_TIES = List.of(NO_WRITER, WRITER_ELSEWHERE, WRITER_CHANGED);

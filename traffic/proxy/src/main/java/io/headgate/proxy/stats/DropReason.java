@@ -13,7 +13,8 @@ public enum DropReason {
     SEND_BUFFER("send-buffer", "they arrive faster than the network accepts them"),
     TOO_LARGE("too-large", "they exceed the maximum size for their destination"),
     SEND_ERROR("send-error", "the kernel rejected replies to a client. Check the routes and the firewall"),
-    DRAIN("drain", "the listener is closing");
+    DRAIN("drain", "the listener is closing"),
+    ACCESS_DENIED("access-denied", "the listener's access does not allow the client's address");
 
     private final String code;
     private final String explanation;

@@ -35,11 +35,6 @@ public final class ClientHelloHandler extends AbstractSniHandler<HandshakePlanne
     /** The longest wait for a certificate, as a multiple of the handshake timeout. */
     private static final int ON_DEMAND_TIMEOUT_FACTOR = 3;
 
-    // Alerts of RFC 8446, section 6.
-    private static final byte INTERNAL_ERROR = 80;
-    private static final byte UNRECOGNIZED_NAME = 112;
-    private static final byte NO_APPLICATION_PROTOCOL = 120;
-
     private final HandshakePlanner planner;
     private final long timeoutMillis;
     private ClientHelloOffer offer = ClientHelloOffer.UNKNOWN;
@@ -185,13 +180,7 @@ public final class ClientHelloHandler extends AbstractSniHandler<HandshakePlanne
     }
 
     private void reject(ChannelHandlerContext context, TlsRejection reason) {
-        byte alert = switch (reason) {
-            case UNRECOGNIZED_NAME -> UNRECOGNIZED_NAME;
-            case APPLICATION_PROTOCOL -> NO_APPLICATION_PROTOCOL;
-            default -> INTERNAL_ERROR;
-        };
-        // A TLS 1.2 record of two bytes: a fatal alert.
-        context.writeAndFlush(Unpooled.wrappedBuffer(new byte[] {21, 3, 3, 0, 2, 2, alert}));
+        context.writeAndFlush(Unpooled.wrappedBuffer(HandshakeFailures.alert(reason)));
         fail(context, reason);
     }
 

@@ -3,6 +3,7 @@ package io.headgate.proxy.tls;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -22,6 +23,9 @@ record ClientHelloOffer(
     /** The offer of an unreadable ClientHello, which the TLS library then rejects. */
     static final ClientHelloOffer UNKNOWN = new ClientHelloOffer(true, Set.of(), List.of(), List.of());
 
+    private static final int HANDSHAKE_RECORD = 22;
+    private static final int RECORD_HEADER = 5;
+    private static final int MESSAGE_HEADER = 4;
     private static final int SIGNATURE_ALGORITHMS = 13;
     private static final int PROTOCOLS = 16;
     private static final int SUPPORTED_VERSIONS = 43;
@@ -44,6 +48,17 @@ record ClientHelloOffer(
         } catch (IndexOutOfBoundsException _) {
             return UNKNOWN;
         }
+    }
+
+    /** Like {@link #read}, for the records that contain the message. */
+    static ClientHelloOffer readRecords(byte[] received) {
+        ByteBuf records = Unpooled.wrappedBuffer(received);
+        ByteBuf message = Unpooled.wrappedBuffer(new byte[received.length]).clear();
+        while (records.readableBytes() > RECORD_HEADER && records.readByte() == HANDSHAKE_RECORD) {
+            int length = records.skipBytes(2).readUnsignedShort();
+            message.writeBytes(records, Math.min(length, records.readableBytes()));
+        }
+        return message.readableBytes() < MESSAGE_HEADER ? UNKNOWN : read(message.skipBytes(MESSAGE_HEADER));
     }
 
     private static ClientHelloOffer readWhole(ByteBuf hello) {

@@ -17,6 +17,11 @@ public final class HandshakeFailures {
             TlsRejection.NO_COMMON_PARAMETERS,
             List.of("NO_SHARED_CIPHER", "NO_SHARED_GROUP", "UNSUPPORTED_PROTOCOL", "no cipher suites in common"));
 
+    // Alerts of RFC 8446, section 6.
+    private static final byte INTERNAL_ERROR = 80;
+    private static final byte UNRECOGNIZED_NAME = 112;
+    private static final byte NO_APPLICATION_PROTOCOL = 120;
+
     /** Reports that Headgate has rejected a ClientHello itself. */
     static final class HelloRejectedException extends SSLHandshakeException {
         private static final long serialVersionUID = 1;
@@ -30,6 +35,17 @@ public final class HandshakeFailures {
     }
 
     private HandshakeFailures() {}
+
+    /** Returns the record that rejects a ClientHello. */
+    public static byte[] alert(TlsRejection reason) {
+        byte alert = switch (reason) {
+            case UNRECOGNIZED_NAME -> UNRECOGNIZED_NAME;
+            case APPLICATION_PROTOCOL -> NO_APPLICATION_PROTOCOL;
+            default -> INTERNAL_ERROR;
+        };
+        // A TLS 1.2 record of two bytes: a fatal alert.
+        return new byte[] {21, 3, 3, 0, 2, 2, alert};
+    }
 
     public static TlsRejection reasonOf(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {

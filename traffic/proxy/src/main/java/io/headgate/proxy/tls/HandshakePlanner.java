@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.headgate.base.AddressText;
 import io.headgate.proxy.stats.TlsRejection;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,7 @@ public final class HandshakePlanner {
 
     /** The response to a ClientHello. */
     sealed interface Plan {
-        /** Continue the handshake, and then serve HTTP. */
+        /** Continue the handshake, and then serve the client. */
         record Serve(
                 ServerCertificate certificate,
                 TlsParameters parameters,
@@ -64,7 +65,8 @@ public final class HandshakePlanner {
     }
 
     Plan plan(@Nullable String serverName, ClientHelloOffer offer) {
-        if (!offer.agreesOn(tls.parameters().protocols())) {
+        List<String> protocols = tls.parameters().protocols();
+        if (protocols.isEmpty() ? isChallenge(offer) : !offer.agreesOn(protocols)) {
             return challengeOrReject(serverName, offer);
         }
         String requested = serverName == null ? defaultName() : serverName;
@@ -89,10 +91,12 @@ public final class HandshakePlanner {
         return isMissing ? new Plan.Missing(managed, canonical, fallback) : fallback;
     }
 
+    private static boolean isChallenge(ClientHelloOffer offer) {
+        return offer.protocols().equals(TlsParameters.ALPN_CHALLENGE.protocols());
+    }
+
     private Plan challengeOrReject(@Nullable String serverName, ClientHelloOffer offer) {
-        if (managed != null
-                && serverName != null
-                && offer.protocols().equals(TlsParameters.ALPN_CHALLENGE.protocols())) {
+        if (managed != null && serverName != null && isChallenge(offer)) {
             ServerCertificate challenge = managed.alpnChallenge(ManagedCertificates.canonical(serverName));
             if (challenge != null) {
                 return new Plan.Challenge(challenge);

@@ -128,7 +128,7 @@ public final class ManagedCertificates {
     }
 
     /** Returns the wildcard that covers {@code name}, or the name itself if none can. */
-    private static String wildcardOf(String name) {
+    static String wildcardOf(String name) {
         int dot = name.indexOf('.');
         return dot > 0 ? "*" + name.substring(dot) : name;
     }

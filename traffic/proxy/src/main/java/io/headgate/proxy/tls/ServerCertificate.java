@@ -8,6 +8,7 @@ import io.netty.util.ReferenceCountUtil;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,17 @@ final class ServerCertificate {
         SslContext context = retainContext(parameters, clientAuth);
         try {
             return context.newHandler(allocator);
+        } finally {
+            ReferenceCountUtil.release(context);
+        }
+    }
+
+    /** Returns an engine that the caller must release. */
+    SSLEngine newEngine(ByteBufAllocator allocator, TlsParameters parameters, @Nullable ClientAuthPolicy clientAuth)
+            throws SSLException {
+        SslContext context = retainContext(parameters, clientAuth);
+        try {
+            return context.newEngine(allocator);
         } finally {
             ReferenceCountUtil.release(context);
         }

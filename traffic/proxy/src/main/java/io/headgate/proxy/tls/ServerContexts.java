@@ -46,8 +46,10 @@ final class ServerContexts {
                         provider == SslProvider.OPENSSL ? new OpenSslCachingX509KeyManagerFactory(keys) : keys)
                 .trustManager(new ClientTrust(clientAuth))
                 .sslProvider(provider)
-                .protocols(parameters.minVersion() == ServerTls.MinVersion.TLS_1_3 ? MODERN : COMPATIBLE)
-                .applicationProtocolConfig(Alpn.offer(parameters.protocols().toArray(String[]::new)));
+                .protocols(parameters.minVersion() == ServerTls.MinVersion.TLS_1_3 ? MODERN : COMPATIBLE);
+        if (!parameters.protocols().isEmpty()) {
+            builder.applicationProtocolConfig(Alpn.offer(parameters.protocols().toArray(String[]::new)));
+        }
         if (!parameters.ciphers().isEmpty()) {
             builder.ciphers(Stream.concat(parameters.ciphers().stream(), TLS_1_3_SUITES.stream())
                     .toList());

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The parameters that a listener negotiates. Each list is in order of preference.
  *
- * @param protocols the ALPN names
+ * @param protocols the ALPN names; empty to negotiate none, whatever the client offers
  * @param ciphers the IANA names of TLS 1.2 suites; empty for the library's defaults
  * @param groups the key exchange groups; empty for the library's defaults
  */

@@ -9,6 +9,9 @@
  * which change without a new snapshot, or from the files in the listener's {@code ServerTls}. The handler may first
  * wait for an on-demand certificate. It then installs the library's handshake handler.
  *
+ * <p>A TCP listener has no Netty channel. Its {@code TcpTermination} asks the same planner, and returns a {@code
+ * TlsStream}, which the relay drives. Relays also use that class for TLS to endpoints.
+ *
  * <h2>Client certificates</h2>
  *
  * <p>The SNI name and a request's host can differ, sessions are resumed, and connections outlive CRLs. So the handshake

@@ -6,6 +6,7 @@ import io.headgate.balance.HealthPolicy;
 import io.headgate.base.AddressText;
 import io.headgate.preamble.ProxyProtocolHeader;
 import io.headgate.proxy.resolve.EndpointDestination;
+import io.headgate.proxy.script.TcpScript;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.file.Path;
@@ -255,6 +256,9 @@ public record Pool(
 
             /** A TCP connect, which passes if the endpoint accepts it. */
             record Tcp() implements Stream {}
+
+            /** A conversation over TCP. */
+            record Script(TcpScript script) implements Stream {}
 
             /**
              * A request without a body, in the pool's protocol.

@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +54,13 @@ public final class UpstreamTls {
         return address instanceof InetSocketAddress ip
                 ? newHandler(allocator, ip.getHostString(), ip.getPort())
                 : newHandler(allocator, EndpointDestination.Unix.HOST, /* port= */ -1);
+    }
+
+    /** Like {@link #newHandler}, for a connection without a channel. The caller must release the engine. */
+    public SSLEngine newEngine(ByteBufAllocator allocator, SocketAddress address) {
+        String host = address instanceof InetSocketAddress ip ? ip.getHostString() : EndpointDestination.Unix.HOST;
+        int port = address instanceof InetSocketAddress ip ? ip.getPort() : -1;
+        return context.newEngine(allocator, serverName == null ? host : serverName, port);
     }
 
     /** Describes the settings in a way that is equal on all nodes, whose CA files and certificates may differ. */

@@ -99,6 +99,6 @@ class TcpSocketTest {
     }
 
     private int read() {
-        return socket.read(buffer.memoryAddress(), buffer.capacity());
+        return socket.read(buffer);
     }
 }

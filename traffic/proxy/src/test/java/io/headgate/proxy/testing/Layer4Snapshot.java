@@ -157,7 +157,13 @@ public final class Layer4Snapshot {
     public ProxySnapshot udp() {
         Map<String, Pool> built = build();
         UdpListener listener = new UdpListener(
-                SnapshotBuilder.LISTENER, bind, only(SnapshotBuilder.POOL), idle, maxConnections, drain);
+                SnapshotBuilder.LISTENER,
+                bind,
+                only(SnapshotBuilder.POOL),
+                idle,
+                maxConnections,
+                drain,
+                /* access= */ null);
         return new ProxySnapshot(/* revision= */ 1, List.of(listener), List.copyOf(built.values()));
     }
 

@@ -61,7 +61,8 @@ public final class AccessFilterType implements RouteFilterType<AccessPolicy> {
         return value.object(AccessFilterType::policy);
     }
 
-    private static @Nullable AccessPolicy policy(YamlSection section) {
+    /** Reads the mapping, which listeners have too. */
+    public static @Nullable AccessPolicy policy(YamlSection section) {
         List<String> allowed = section.list("allow", AccessFilterType::network);
         List<String> denied = section.list("deny", AccessFilterType::network);
         if (!section.has("allow") && !section.has("deny")) {

@@ -1,15 +1,17 @@
 package io.headgate.configuration.filter.access;
 
+import io.headgate.proxy.message.AddressPolicy;
 import io.headgate.proxy.message.CidrSet;
 
 /**
- * The client networks that one route allows and denies. Routes that inherit a host's policy share its sets.
+ * The client networks that one route or listener allows and denies. Routes that inherit a host's policy share its sets.
  *
  * @param allowsUnlisted whether a client that is in neither set is allowed
  */
-public record AccessPolicy(CidrSet allowed, CidrSet denied, boolean allowsUnlisted) {
+public record AccessPolicy(CidrSet allowed, CidrSet denied, boolean allowsUnlisted) implements AddressPolicy {
     /** Applies the most specific network that contains the client. A network that is in both sets is denied. */
-    boolean allows(byte[] clientAddress) {
+    @Override
+    public boolean allows(byte[] clientAddress) {
         int allowedLength = allowed.longestPrefix(clientAddress);
         int deniedLength = denied.longestPrefix(clientAddress);
         if (allowedLength == CidrSet.NO_MATCH && deniedLength == CidrSet.NO_MATCH) {
