@@ -47,6 +47,8 @@ class SecurityPageTest {
                     "The store's directory",
                     "PrivateStoreTest whatAStoreWritesIsItsOwnersAndSoIsWhatAnEarlierVersionLeft"),
             entry("A secret file", "SecretFileTest aSecretThatOthersMayReadIsRefused"),
+            entry("A failed send/expect", "ScriptRunTest anEndlessReplyFailsWithoutRevealingWhatWasSentOrReceived"),
+            entry("A TCP listener rejects", "TcpTlsTest aClientNeedsACertificateThatIsNotRevokedAlsoToResumeASession"),
             entry("Replayed", "GossipTest whatIsPlayedAgainBringsNobodyBack"),
             entry("A gossiped writer", "KnownWritersTest theNewestRecordWinsInAnyOrderAndFromAnySource"),
             entry("Setting the writer", "KnownWritersTest settingTheWriterRemovesAForgedRecordForGood"),

@@ -106,7 +106,12 @@ listeners:
     trusted-proxies: ["10.0.0.0/8", "fd00::/8"]
     timeouts: { head: 10s, idle: 60s, body: 30s }
     limits: { connections: 10000, head: 32KiB, headers: 100, request-line: 8KiB, streams: 128 }
-  pg: { bind: "127.0.0.1:5432", protocol: tcp, pool: postgres }
+  pg:
+    bind: "127.0.0.1:5432"
+    protocol: tcp
+    pool: postgres
+    tls: { issuer: local, names: [pg.internal], alpn: [postgresql] }
+    access: { allow: ["127.0.0.1"] }
   names:
     bind: "0.0.0.0:9443"
     protocol: tcp
@@ -116,12 +121,6 @@ listeners:
     proxy-protocol: true
     timeouts: { head: 10s, idle: 1h }
     limits: { connections: 10000 }
-  redis:
-    bind: "0.0.0.0:6380"
-    protocol: tcp
-    pool: redis
-    tls: { issuer: local, names: [redis.internal], alpn: [redis] }
-    access: { allow: ["10.0.0.0/8"] }
   resolver: { bind: "127.0.0.1:5432", protocol: udp, data-plane: proxy, pool: resolvers }
   ntp: { bind: "127.0.0.1:123", protocol: udp, pool: clocks }
   envoys:
@@ -419,10 +418,6 @@ pools:
     health: { tcp: postgresql, user: monitor, port: 5432 }
     ejection: off
     endpoints: ["10.0.1.20:9000", { srv: _http._tcp.web.internal }]
-  redis:
-    tls: { verify: false }
-    health: { tcp: [{ send: "ROLE\r\n", expect: master }, { send: "515549540d0a", hex: true }] }
-    endpoints: ["10.0.1.25:6379"]
   postgres:
     policy: maglev
     hash: source
