@@ -10,6 +10,7 @@ import io.headgate.configuration.read.TopLevelReader.Scope;
 import io.headgate.configuration.tls.CertificateReview;
 import io.headgate.configuration.tls.DefaultListeners;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
+import io.headgate.configuration.yaml.EnvironmentTag;
 import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.configuration.yaml.TextFile;
@@ -34,7 +35,7 @@ public final class ConfigReader {
 
     private ConfigReader() {}
 
-    /** Reads a {@link TextFile} of at most 128 MiB. */
+    /** Reads a {@link TextFile} of at most 128 MiB, and expands its {@link EnvironmentTag}s. */
     public static ConfigResult read(Path file) {
         return read(file, _ -> {}, new ConfigCache());
     }
@@ -96,7 +97,9 @@ public final class ConfigReader {
             Consumer<Path> opening,
             ConfigCache accepted) {
         var problems = new ProblemCollector();
-        YamlNode root = YamlReader.read(file, problems);
+        // Files are missing elsewhere only for a configuration that is going to be shared.
+        var environment = missing == ReferencedFiles.Missing.ELSEWHERE ? EnvironmentTag.REJECT : EnvironmentTag.EXPAND;
+        YamlNode root = YamlReader.read(file, environment, problems);
         Path folder = file.toAbsolutePath().normalize().getParent();
         Path base = folder == null ? Path.of("").toAbsolutePath() : folder;
         var files = new ReferencedFiles(

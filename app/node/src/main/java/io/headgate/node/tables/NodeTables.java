@@ -232,7 +232,7 @@ public final class NodeTables implements NodeComponent {
     private List<SystemTableDefinition> ofStore() {
         Store fleetStore = store;
         if (node == null || fleetStore == null) {
-            return ConfigurationTables.of(_ -> ConfigFiles.read(List.of(file)).objects().entrySet().stream()
+            return ConfigurationTables.of(_ -> ConfigFiles.asWritten(file).objects().entrySet().stream()
                     .map(each -> new ConfigurationTables.Written(
                             each.getKey(),
                             /* changed= */ null,

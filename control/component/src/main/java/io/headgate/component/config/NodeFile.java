@@ -14,6 +14,7 @@ import io.headgate.configuration.read.TopLevelReader;
 import io.headgate.configuration.tls.DefaultListeners;
 import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
+import io.headgate.configuration.yaml.EnvironmentTag;
 import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.TextFile;
 import io.headgate.configuration.yaml.TextRule;
@@ -160,7 +161,7 @@ public record NodeFile(
             return Optional.empty();
         }
         var problems = new ProblemCollector();
-        if (!(YamlReader.read(file.toString(), text, problems) instanceof Mapping root)
+        if (!(YamlReader.read(file.toString(), text, EnvironmentTag.EXPAND, problems) instanceof Mapping root)
                 || !(root.members().containsKey(STORE) || root.members().containsKey(MEMBER))) {
             return Optional.empty();
         }
@@ -492,7 +493,7 @@ public record NodeFile(
 
         /** Reads a value that may be written as a number, with or without quotes. */
         private static @Nullable String numberOrText(YamlValue value) {
-            return value.isScalar() && !value.isText() ? value.shown() : value.text(TextRule.ANY);
+            return value.node() instanceof Scalar scalar && !value.isText() ? scalar.text() : value.text(TextRule.ANY);
         }
 
         private static @Nullable Long bytes(YamlValue value) {

@@ -4,6 +4,7 @@ import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.read.ConfigCache;
 import io.headgate.configuration.read.ReferencedFiles;
 import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.configuration.yaml.EnvironmentTag;
 import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
@@ -33,11 +34,20 @@ public record ConfigFiles(SortedMap<ConfigObjectId, Member> objects, Path folder
      * @throws ConfigRejectedException saying what is wrong with them; what is in the objects is not looked at
      */
     public static ConfigFiles read(List<Path> paths) {
+        return read(paths, EnvironmentTag.REJECT);
+    }
+
+    /** Reads a node's own file for display, with references to environment variables instead of their values. */
+    public static ConfigFiles asWritten(Path file) {
+        return read(List.of(file), EnvironmentTag.KEEP);
+    }
+
+    private static ConfigFiles read(List<Path> paths, EnvironmentTag environment) {
         var problems = new ProblemCollector();
         SortedMap<ConfigObjectId, Member> objects = new TreeMap<>();
         List<Path> files = files(paths);
         for (Path file : files) {
-            if (YamlReader.read(file, problems) instanceof Mapping document) {
+            if (YamlReader.read(file, environment, problems) instanceof Mapping document) {
                 ConfigObjects.split(document).forEach((id, member) -> {
                     Member earlier = objects.putIfAbsent(id, member);
                     if (earlier != null) {

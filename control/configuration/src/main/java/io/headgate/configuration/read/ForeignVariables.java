@@ -112,7 +112,9 @@ final class ForeignVariables {
         Matcher environment = ENVIRONMENT.matcher(text);
         if (environment.find()) {
             return warning(
-                    environment.group(), "an environment variable", "Substitute it before Headgate reads the file.");
+                    environment.group(),
+                    "an environment variable",
+                    "In a node's own file, write the value as !env \"${NAME}\".");
         }
         boolean isHeader = use == Use.REQUEST_HEADER || use == Use.RESPONSE_HEADER;
         return find(OUTSIDE_BODIES, text, use)

@@ -11,6 +11,7 @@ import io.headgate.configuration.model.IssuerConfig.Local;
 import io.headgate.configuration.tls.CertificateFiles.Loaded;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.TextRule;
+import io.headgate.configuration.yaml.YamlNode.Scalar;
 import io.headgate.configuration.yaml.YamlSection;
 import io.headgate.configuration.yaml.YamlValue;
 import io.headgate.configuration.yaml.YamlValue.Named;
@@ -88,7 +89,7 @@ public final class IssuerReader {
     }
 
     private static @Nullable URI directory(YamlValue value) {
-        URI builtIn = value.isText() ? Acme.builtInDirectory(value.shown()) : null;
+        URI builtIn = value.node() instanceof Scalar scalar ? Acme.builtInDirectory(scalar.text()) : null;
         URI url = builtIn == null ? HttpUrls.read(value, DIRECTORY) : builtIn;
         if (url == null || HttpUrls.isHttps(url) || HttpUrls.isOnLoopback(url)) {
             return url;

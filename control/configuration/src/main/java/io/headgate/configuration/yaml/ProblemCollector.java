@@ -4,7 +4,14 @@ import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.ConfigProblem.Severity;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Collects the errors and warnings found while one configuration file is read. Used for one read. */
@@ -18,13 +25,52 @@ public final class ProblemCollector {
 
     private static final int MAX_NAMES_SHOWN = 24;
 
+    /** A shorter value is no secret, and may be a part of any word in a message. */
+    private static final int MIN_SECRET_LENGTH = 4;
+
     private final List<ConfigProblem> errors = new ArrayList<>();
     private final List<ConfigProblem> warnings = new ArrayList<>();
+    /** The places of values that are missing altogether, so that further errors about them would only confuse. */
+    private final Set<SourcePosition> settled = new HashSet<>(0);
+    /** The values from the environment, by their line. */
+    private final Map<Integer, List<String>> secrets = new HashMap<>(0);
 
     void error(Kind kind, SourcePosition at, String key, String message, List<String> suggestions) {
-        if (errors.size() < MAX) {
+        if (errors.size() < MAX && !settled.contains(at)) {
             errors.add(new ConfigProblem(Severity.ERROR, kind, at, key, message, suggestions));
         }
+    }
+
+    /** Keeps a value out of the messages about its line, in which readers may quote it. */
+    void hide(SourcePosition at, String secret) {
+        if (secret.length() >= MIN_SECRET_LENGTH) {
+            secrets.computeIfAbsent(at.line(), _ -> new ArrayList<>()).add(secret);
+        }
+    }
+
+    private ConfigProblem withoutSecrets(ConfigProblem problem) {
+        List<String> onLine = secrets.get(problem.at().line());
+        if (onLine == null) {
+            return problem;
+        }
+        // The longest first, because one may contain another. The replacement itself must stay whole too.
+        String forms = Stream.concat(
+                        Stream.of(YamlValue.HIDDEN),
+                        onLine.stream().flatMap(secret -> Stream.of(secret, YamlValue.shown(secret))))
+                .sorted(Comparator.comparingInt(String::length).reversed())
+                .map(Pattern::quote)
+                .collect(Collectors.joining("|"));
+        String message = Pattern.compile(forms, Pattern.CASE_INSENSITIVE)
+                .matcher(problem.message())
+                .replaceAll(YamlValue.HIDDEN);
+        return new ConfigProblem(
+                problem.severity(), problem.kind(), problem.at(), problem.key(), message, problem.suggestions());
+    }
+
+    /** Records an error, and ignores later ones at the same place. */
+    void finalError(Kind kind, SourcePosition at, String key, String message) {
+        error(kind, at, key, message);
+        settled.add(at);
     }
 
     public void error(Kind kind, SourcePosition at, String key, String message) {
@@ -60,11 +106,12 @@ public final class ProblemCollector {
     public List<ConfigProblem> sorted() {
         return Stream.concat(errors.stream(), warnings.stream())
                 .filter(problem -> !refused() || problem.kind() != Kind.UNUSED)
+                .map(this::withoutSecrets)
                 .sorted(ProblemCollector::byPlace)
                 .toList();
     }
 
-    /** Written out: what {@link java.util.Comparator} combines is a new class for Java at every start. */
+    /** Written out: what {@link Comparator} combines is a new class for Java at every start. */
     private static int byPlace(ConfigProblem one, ConfigProblem other) {
         int byLine = one.at().compareTo(other.at());
         return byLine != 0 ? byLine : one.key().compareTo(other.key());

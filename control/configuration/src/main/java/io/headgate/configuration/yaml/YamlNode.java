@@ -33,9 +33,17 @@ public sealed interface YamlNode {
      *
      * @param text as written, without quotes and escapes
      * @param contentColumns columns from {@code at} to the first character of {@code text} when the text stands in the
-     *     file character for character, otherwise -1
+     *     file character for character, otherwise -1 or {@link #FROM_ENVIRONMENT}
      */
-    record Scalar(SourcePosition at, ScalarKind kind, String text, int contentColumns) implements YamlNode {}
+    record Scalar(SourcePosition at, ScalarKind kind, String text, int contentColumns) implements YamlNode {
+        /** Marks the result of an {@link EnvironmentTag}. A further component would enlarge millions of scalars. */
+        static final int FROM_ENVIRONMENT = -2;
+
+        /** Returns whether the text may be a secret. It then also counts as text, whatever its kind. */
+        boolean isFromEnvironment() {
+            return contentColumns == FROM_ENVIRONMENT;
+        }
+    }
 
     /** A list. */
     record Sequence(SourcePosition at, List<YamlNode> items) implements YamlNode {}

@@ -41,9 +41,9 @@ import org.snakeyaml.engine.v2.scanner.StreamReader;
  * Parses one YAML 1.2 document into a {@link YamlNode} tree. It works on parser events, so that the library resolves,
  * expands and constructs nothing on its own. Used for one read.
  *
- * <p>Refused, each with its place: a second document, tags, keys that are not text, a key twice in one mapping, and
- * whatever exceeds the limits. An alias stands for the very node it names; what it would expand to counts against
- * {@link #MAX_NODES}, so that the tree can be walked as if it were expanded.
+ * <p>Refused, each with its place: a second document, tags (but see {@link EnvironmentTag}), keys that are not text, a
+ * key twice in one mapping, and whatever exceeds the limits. An alias stands for the very node it names; what it would
+ * expand to counts against {@link #MAX_NODES}, so that the tree can be walked as if it were expanded.
  */
 public final class YamlReader {
 
@@ -84,6 +84,7 @@ public final class YamlReader {
 
     private final String file;
     private final ProblemCollector problems;
+    private final EnvironmentTag environment;
     private final Iterator<Event> events;
     private final Map<Anchor, Anchored> anchors = new HashMap<>();
     /** What leads to the value being read: keys, and positions in lists. */
@@ -97,7 +98,8 @@ public final class YamlReader {
 
     private final HeapBudget room;
 
-    private YamlReader(String file, String text, ProblemCollector problems) {
+    private YamlReader(String file, String text, EnvironmentTag environment, ProblemCollector problems) {
+        this.environment = environment;
         this.file = file;
         this.problems = problems;
         this.room = HeapBudget.forText(text.length());
@@ -111,11 +113,16 @@ public final class YamlReader {
 
     /** As {@link #read(String, String, ProblemCollector)}, from a file. */
     public static @Nullable YamlNode read(Path file, ProblemCollector problems) {
+        return read(file, EnvironmentTag.REJECT, problems);
+    }
+
+    /** As above, for a file that may refer to environment variables. */
+    public static @Nullable YamlNode read(Path file, EnvironmentTag environment, ProblemCollector problems) {
         String name = file.toString();
         try {
             long bytes = Files.size(file);
             if (bytes <= MAX_CHARACTERS) {
-                return read(name, TextFile.read(file), problems);
+                return read(name, TextFile.read(file), environment, problems);
             }
             unreadable(
                     name,
@@ -154,6 +161,12 @@ public final class YamlReader {
 
     /** The document's root, or null when there is none; then at least one error has been recorded. */
     public static @Nullable YamlNode read(String file, String text, ProblemCollector problems) {
+        return read(file, text, EnvironmentTag.REJECT, problems);
+    }
+
+    /** As above, for a text that may refer to environment variables. */
+    public static @Nullable YamlNode read(
+            String file, String text, EnvironmentTag environment, ProblemCollector problems) {
         if (text.length() > MAX_CHARACTERS) {
             problems.error(
                     Kind.SYNTAX,
@@ -164,7 +177,7 @@ public final class YamlReader {
             return null;
         }
         try {
-            return new YamlReader(file, text, problems).document();
+            return new YamlReader(file, text, environment, problems).document();
         } catch (Stop stop) {
             problems.error(Kind.SYNTAX, stop.at, "", String.valueOf(stop.getMessage()));
         } catch (MarkedYamlEngineException e) {
@@ -300,14 +313,43 @@ public final class YamlReader {
     }
 
     private Scalar scalar(ScalarEvent event, SourcePosition at) {
-        refuseTag(event.getTag(), at);
         String text = event.getValue();
         if (event.getScalarStyle() == ScalarStyle.DOUBLE_QUOTED
                 && HALF_CHARACTER.matcher(text).find()) {
             throw new Stop(at, "unpaired surrogate escape. Write both halves, such as \"\\ud83d\\ude00\".");
         }
+        if (event.getTag().isPresent() && event.getTag().get().equals(EnvironmentTag.NAME)) {
+            return fromEnvironment(text, at);
+        }
+        refuseTag(event.getTag(), at);
         ScalarKind kind = event.isPlain() ? plainKind(text) : ScalarKind.TEXT;
         return new Scalar(at, kind, text, contentColumns(event));
+    }
+
+    private Scalar fromEnvironment(String written, SourcePosition at) {
+        return switch (environment) {
+            case REJECT ->
+                throw new Stop(
+                        at,
+                        "!env works only in the configuration file or node file that a node is started with,"
+                                + " not in a shared configuration or any other document. Write the value itself.");
+            case KEEP -> new Scalar(at, ScalarKind.TEXT, EnvironmentTag.NAME + " " + written, -1);
+            case EXPAND -> expanded(written, at);
+        };
+    }
+
+    /** The value is one scalar whatever it contains, and never null. */
+    private Scalar expanded(String written, SourcePosition at) {
+        String text = switch (EnvironmentExpansion.of(written, System::getenv)) {
+            case EnvironmentExpansion.Expanded(var value) -> value;
+            case EnvironmentExpansion.Failed(var message) -> {
+                problems.finalError(Kind.VALUE, at, pathText(), message);
+                yield "";
+            }
+        };
+        problems.hide(at, text);
+        ScalarKind kind = plainKind(text);
+        return new Scalar(at, kind == ScalarKind.NULL ? ScalarKind.TEXT : kind, text, Scalar.FROM_ENVIRONMENT);
     }
 
     private static ScalarKind plainKind(String text) {
@@ -353,6 +395,9 @@ public final class YamlReader {
         var members = LinkedHashMap.<String, Member>newLinkedHashMap(1);
         while (events.next() instanceof NodeEvent event) {
             SourcePosition keyAt = place(event);
+            if (event instanceof ScalarEvent scalar) {
+                refuseTag(scalar.getTag(), keyAt);
+            }
             String key = key(node(event, depth + 1), keyAt);
             path.addLast(key);
             YamlNode value = node((NodeEvent) events.next(), depth + 1);
@@ -382,6 +427,9 @@ public final class YamlReader {
     }
 
     private static String key(YamlNode key, SourcePosition at) {
+        if (key instanceof Scalar aliased && aliased.isFromEnvironment()) {
+            throw misplacedEnvironmentTag(at);
+        }
         if (key instanceof Scalar(var _, var kind, var text, var _)) {
             if (kind == ScalarKind.TEXT) {
                 return text;
@@ -394,8 +442,14 @@ public final class YamlReader {
 
     private static void refuseTag(Optional<String> tag, SourcePosition at) {
         tag.ifPresent(name -> {
-            throw new Stop(at, "YAML tags are not supported. Remove the tag " + name + ".");
+            throw name.equals(EnvironmentTag.NAME)
+                    ? misplacedEnvironmentTag(at)
+                    : new Stop(at, "YAML tags are not supported. Remove the tag " + name + ".");
         });
+    }
+
+    private static Stop misplacedEnvironmentTag(SourcePosition at) {
+        return new Stop(at, "!env applies to one value, not to a key, a list or a mapping. Example: !env \"${PORT}\"");
     }
 
     private SourcePosition place(Event event) {

@@ -30,6 +30,9 @@ public record YamlValue(YamlNode node, String path, ProblemCollector problems) {
 
     private static final int MAX_SHOWN = 60;
 
+    /** Replaces a value from the environment in messages, because it may be a secret. */
+    static final String HIDDEN = "<value of !env>";
+
     /** Reads something out of {@code A}; null when that failed and the problem is recorded. */
     @FunctionalInterface
     public interface Reader<A, T> {
@@ -78,7 +81,7 @@ public record YamlValue(YamlNode node, String path, ProblemCollector problems) {
     /** Text that obeys the rule. */
     @Nullable
     public String text(TextRule rule) {
-        if (!(node instanceof Scalar scalar) || scalar.kind() != ScalarKind.TEXT) {
+        if (!(node instanceof Scalar scalar) || (scalar.kind() != ScalarKind.TEXT && !scalar.isFromEnvironment())) {
             boolean wantsQuotes = node instanceof Scalar scalar && scalar.kind() != ScalarKind.NULL;
             return wrongType(wantsQuotes ? "text in quotes: \"" + shown() + "\"" : rule.expected());
         }
@@ -342,10 +345,11 @@ public record YamlValue(YamlNode node, String path, ProblemCollector problems) {
         problems.warning(kind, at(), path, message);
     }
 
-    /** The value as a message shows it: one line, cut when long, what cannot be seen escaped. */
+    /** The value as a message shows it: one line, cut when long, what cannot be seen escaped, a secret hidden. */
     public String shown() {
         return switch (node) {
-            case Scalar(var _, var _, var text, var _) -> shown(text);
+            case Scalar scalar ->
+                scalar.isFromEnvironment() && !scalar.text().isEmpty() ? HIDDEN : shown(scalar.text());
             case Sequence(var _, var items) -> items.isEmpty() ? "an empty list" : "a list";
             case Mapping(var _, var members) -> members.isEmpty() ? "an empty mapping" : "a mapping";
         };

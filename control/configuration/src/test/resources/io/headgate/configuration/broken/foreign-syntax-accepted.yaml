@@ -50,8 +50,8 @@ hosts:
 #> 18:25 hosts.a.routes[0].headers.request.set.X-Client: warning: %[src] looks like an HAProxy expression, but Headgate takes it literally. Use ${client} in { template: ... }. Endpoints already get the client's address in X-Forwarded-For.
 #> 19:23 hosts.a.routes[0].headers.request.set.X-Page: warning: $1 looks like a reference to a capture group, but Headgate takes it literally. Use ${1} in { template: ... }.
 #> 20:25 hosts.a.routes[0].headers.request.set.X-Tenant: warning: $tenant looks like an nginx variable, but Headgate takes it literally. Write a fixed value, or remove this header.
-#> 21:22 hosts.a.routes[0].headers.request.set.X-Key: warning: ${API_KEY} looks like an environment variable, but Headgate takes it literally. Substitute it before Headgate reads the file.
-#> 22:23 hosts.a.routes[0].headers.request.set.X-Zone: warning: {$ZONE} looks like an environment variable, but Headgate takes it literally. Substitute it before Headgate reads the file.
+#> 21:22 hosts.a.routes[0].headers.request.set.X-Key: warning: ${API_KEY} looks like an environment variable, but Headgate takes it literally. In a node's own file, write the value as !env "${NAME}".
+#> 22:23 hosts.a.routes[0].headers.request.set.X-Zone: warning: {$ZONE} looks like an environment variable, but Headgate takes it literally. In a node's own file, write the value as !env "${NAME}".
 #> 23:24 hosts.a.routes[0].headers.request.set.X-Stage: warning: {{ env "STAGE" }} looks like a Go template, as in Traefik, but Headgate takes it literally. Write a fixed value, or remove this header.
 #> 24:32 hosts.a.routes[0].headers.request.set.Accept-Encoding: warning: "" sends an empty header, whereas nginx and Traefik send none. To drop the header, list it under remove.
 #> 26:20 hosts.a.routes[0].headers.response.set.-Server: warning: the - of Caddy becomes part of the header's name. Put Server under remove.

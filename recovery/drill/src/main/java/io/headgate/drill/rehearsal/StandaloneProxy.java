@@ -164,8 +164,12 @@ final class StandaloneProxy implements AutoCloseable {
     }
 
     private Map<String, Object> alone(String site, ProxyConfigSnapshot doors) throws IOException {
-        YamlNode document = YamlReader.read("front door", doors.text(), new ProblemCollector());
-        Map<?, ?> all = document == null ? Map.of() : (Map<?, ?>) Objects.requireNonNull(ConfigObjects.plain(document));
+        var problems = new ProblemCollector();
+        YamlNode document = YamlReader.read("configuration", doors.text(), problems);
+        if (document == null) {
+            throw new IOException(String.join("; ", problems.texts()));
+        }
+        Map<?, ?> all = (Map<?, ?>) Objects.requireNonNull(ConfigObjects.plain(document));
         Map<String, Object> alone = new LinkedHashMap<>();
         alone.put("sites", Map.of(site, Map.of()));
         if (all.containsKey("data-stores")) {
