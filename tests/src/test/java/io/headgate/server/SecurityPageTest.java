@@ -108,6 +108,8 @@ class SecurityPageTest {
                     "The outbound proxy",
                     "OutboundProxyTest aStandaloneNodeUsesTheProxyAndRevealsItsPasswordNowhereElse"),
             entry("`outbound-proxy` is", "OutboundProxyReaderTest theSharedConfigurationCannotNameAProxy"),
+            entry("Environment variables", "EnvironmentTagTest onlyANodesOwnFileIsExpanded"),
+            entry("Errors do not show", "EnvironmentTagTest errorsDoNotShowAValue"),
             entry("A rehearsal contacts", "ProxyRehearsalTest httpsChecksPassWithoutAnyRequestToTheCaOrTheAllowCheck"),
             entry("No route to a protected", "AuthRuleTest noRouteToAProtectedPoolForwardsAForgedIdentity"),
             entry("An authenticator that", "AuthRuleTest anAuthenticatorThatCannotDecideFailsClosed"),

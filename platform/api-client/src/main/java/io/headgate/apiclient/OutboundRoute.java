@@ -13,6 +13,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +50,29 @@ record OutboundRoute(@Nullable OutboundProxy proxy, boolean usesJvmProxy) {
         return proxy == null
                 ? null
                 : InetSocketAddress.createUnresolved(
-                        proxy.url().getHost(), proxy.url().getPort());
+                        loopbackForWildcard(proxy.url().getHost()), proxy.url().getPort());
+    }
+
+    /** For a wildcard address, the JDK would connect to the address of this machine's host name. */
+    private static String loopbackForWildcard(String host) {
+        return switch (host) {
+            case "0.0.0.0" -> "127.0.0.1";
+            case "[::]" -> "[::1]";
+            default -> host;
+        };
+    }
+
+    /** An HTTPS URL keeps its host, because the server's certificate is checked against it. */
+    private static HttpRequest withoutWildcard(HttpRequest request) {
+        URI url = request.uri();
+        String host = loopbackForWildcard(url.getHost());
+        if (host.equals(url.getHost()) || !url.getScheme().equalsIgnoreCase("http")) {
+            return request;
+        }
+        String text = url.toString().replaceFirst(Pattern.quote(url.getHost()), host);
+        return HttpRequest.newBuilder(request, (_, _) -> true)
+                .uri(URI.create(text))
+                .build();
     }
 
     void configure(HttpClient.Builder client) {
@@ -58,7 +81,10 @@ record OutboundRoute(@Nullable OutboundProxy proxy, boolean usesJvmProxy) {
         }
     }
 
-    /** Adds the proxy's credentials. The JDK sends {@code Proxy-*} headers with CONNECT, and never in the tunnel. */
+    /**
+     * Returns the request as it is sent: with the proxy's credentials, and without a wildcard address. The JDK sends
+     * {@code Proxy-*} headers with CONNECT, and never in the tunnel.
+     */
     HttpRequest authorize(HttpRequest request) throws IOException, InterruptedException {
         String authorization;
         try {
@@ -67,7 +93,7 @@ record OutboundRoute(@Nullable OutboundProxy proxy, boolean usesJvmProxy) {
             throw noTunnel("cannot read the password of " + proxy + ": " + e.getMessage());
         }
         return authorization == null
-                ? request
+                ? withoutWildcard(request)
                 : HttpRequest.newBuilder(request, (_, _) -> true)
                         .setHeader("Proxy-Authorization", authorization)
                         .build();

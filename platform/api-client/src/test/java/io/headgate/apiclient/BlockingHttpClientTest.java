@@ -9,6 +9,7 @@ import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.URI;
+import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,6 +60,16 @@ class BlockingHttpClientTest {
         } finally {
             end.countDown();
         }
+    }
+
+    @Test
+    void theWildcardAddressMeansLoopback() throws Exception {
+        var request = HttpRequest.newBuilder(URI.create("http://0.0.0.0:81/a?b=0.0.0.0"))
+                .build();
+        assertThat(new OutboundRoute(/* proxy= */ null, /* usesJvmProxy= */ false)
+                        .authorize(request)
+                        .uri())
+                .hasToString("http://127.0.0.1:81/a?b=0.0.0.0");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.headgate.delivery.send;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import io.headgate.base.WildcardAddresses;
 import io.headgate.proxy.upstream.ConnectFailureText;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -67,7 +68,7 @@ final class SubscriberConnection extends SimpleChannelInboundHandler<ByteBuf> {
                 close();
             }
         });
-        return channel.connect(new InetSocketAddress(address, subscriber.url.port()));
+        return channel.connect(new InetSocketAddress(WildcardAddresses.toLoopback(address), subscriber.url.port()));
     }
 
     /** Sends a request. Over TLS, it is held back until the subscriber's certificate has been verified. */
