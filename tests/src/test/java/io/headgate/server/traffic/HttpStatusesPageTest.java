@@ -75,6 +75,7 @@ class HttpStatusesPageTest {
             "404 unknown-topic",
             "405 auth-callback",
             "405 method-not-allowed",
+            "413 body-too-large",
             "415 unsupported-format",
             "421 client-auth-mismatch",
             "422 idempotency-key-reused",
