@@ -59,6 +59,7 @@ record HaproxyTcp(boolean splices) implements ProxySubject {
                   timeout server 10m
                 frontend front
                   bind 127.0.0.1:%d
+                  bind 127.0.0.1:%d ssl crt %s ssl-min-ver TLSv1.3
                   default_backend back
                 backend back
                   %s
@@ -67,6 +68,8 @@ record HaproxyTcp(boolean splices) implements ProxySubject {
                         splices ? 256 * 1024 : 0,
                         splices ? "option splice-auto" : "",
                         site.httpPort(),
+                        site.tlsPort(),
+                        site.certificate().both(),
                         LoopbackAddresses.list(site.connections(), site.backendPort(), "server %1$s %1$s", "\n  ")));
         return ServerLaunch.of("haproxy", "-db", "-f", file.toString());
     }

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 
 /** Starts Headgate as a TCP and UDP proxy under test. */
 record HeadgateTcp(HeadgateBuild headgate) implements ProxySubject {
+    private static final String TLS_SOURCE = "traffic/proxy/src/main/java/io/headgate/proxy/l4/TlsTransport.java";
 
     @Override
     public String name() {
@@ -36,12 +37,27 @@ record HeadgateTcp(HeadgateBuild headgate) implements ProxySubject {
     }
 
     @Override
+    public boolean serves(ProxyScenario row) {
+        return row.transport() != ProxyScenario.Transport.TLS || terminatesTls();
+    }
+
+    /** An older checkout may not support it. */
+    private boolean terminatesTls() {
+        return Files.exists(headgate.root().resolve(TLS_SOURCE));
+    }
+
+    @Override
     public ServerLaunch configure(ProxyEnvironment site) throws IOException {
+        String tls = !terminatesTls()
+                ? ""
+                : "tls: { bind: \"127.0.0.1:%d\", protocol: tcp, pool: b, certificates: [{ cert: %s }] }"
+                        .formatted(site.tlsPort(), site.certificate().both());
         var file = site.folder().resolve("front.yaml");
         Files.writeString(file, """
                 listeners:
                   tcp: { bind: "127.0.0.1:%1$d", protocol: tcp, pool: b, limits: { connections: %2$d } }
                   udp: { bind: "127.0.0.1:%1$d", protocol: udp, pool: b, limits: { connections: %2$d } }
+                  %4$s
                 pools:
                   b:
                     policy: round-robin
@@ -50,7 +66,8 @@ record HeadgateTcp(HeadgateBuild headgate) implements ProxySubject {
                 """.formatted(
                         site.httpPort(),
                         site.connections(),
-                        LoopbackAddresses.list(site.connections(), site.backendPort(), "\"%s\"", ", ")));
+                        LoopbackAddresses.list(site.connections(), site.backendPort(), "\"%s\"", ", "),
+                        tls));
         return headgate.launch(file);
     }
 }

@@ -64,7 +64,7 @@ public final class IdleMemoryBenchmark {
         int rounds = arguments.number("rounds", /* minimum= */ 1, 3);
         var subjects = switch (arguments.text("layer", "7")) {
             case "7" -> ProxySubject.select(arguments, BenchOutput.root());
-            case "4" -> ProxySubject.selectLayer4(arguments, BenchOutput.root());
+            case "4" -> ProxySubject.selectLayer4(arguments, BenchOutput.root(), "headgate,haproxy,nginx");
             default -> throw new BenchUsageException("--layer: " + arguments.text("layer", "") + " (expected: 4 or 7)");
         };
         Prerequisites.require(ProxySubject.programsToStart(subjects));

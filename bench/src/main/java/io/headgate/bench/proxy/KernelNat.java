@@ -43,7 +43,7 @@ record KernelNat(HeadgateBuild headgate) implements ProxySubject {
 
     @Override
     public boolean serves(ProxyScenario row) {
-        return row.transport() != ProxyScenario.Transport.DATAGRAMS;
+        return row.transport() == ProxyScenario.Transport.PLAIN;
     }
 
     @Override

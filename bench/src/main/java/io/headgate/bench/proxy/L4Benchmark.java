@@ -6,6 +6,10 @@ public final class L4Benchmark {
 
     /** See README.md for the options. */
     public static void main(String... commandLine) {
-        System.exit(ProxyComparison.exitCode("l4", ProxyScenario.LAYER_4, ProxySubject::selectLayer4, commandLine));
+        System.exit(ProxyComparison.exitCode(
+                "l4",
+                ProxyScenario.LAYER_4,
+                (arguments, root) -> ProxySubject.selectLayer4(arguments, root, "headgate,haproxy,nginx,nginx-debian"),
+                commandLine));
     }
 }

@@ -122,7 +122,7 @@ public record NginxHttp() implements ProxySubject {
 
     /** An nginx that keeps every file of its own in {@code folder}; {@code http} is the inside of its http block. */
     public static ServerLaunch foreground(Path folder, int connections, String http) throws IOException {
-        return foreground(folder, connections, /* modules= */ "", """
+        return foreground("nginx", folder, connections, /* modules= */ "", """
                 http {
                   access_log off;
                   keepalive_timeout 10m;
@@ -138,7 +138,8 @@ public record NginxHttp() implements ProxySubject {
     }
 
     /** An nginx of one worker: directives that load modules come first, blocks of them last. */
-    static ServerLaunch foreground(Path folder, int connections, String modules, String blocks) throws IOException {
+    static ServerLaunch foreground(String program, Path folder, int connections, String modules, String blocks)
+            throws IOException {
         var file = folder.resolve("nginx.conf");
         boolean asRoot = System.getProperty("user.name").equals("root");
         Files.writeString(
@@ -152,6 +153,6 @@ public record NginxHttp() implements ProxySubject {
                 error_log stderr error;
                 events { worker_connections %d; }
                 %s""".formatted(modules, asRoot ? "user root;" : "", connections + 64, connections, blocks));
-        return ServerLaunch.of("nginx", "-p", folder.toString(), "-c", file.toString(), "-e", "stderr");
+        return ServerLaunch.of(program, "-p", folder.toString(), "-c", file.toString(), "-e", "stderr");
     }
 }

@@ -7,19 +7,23 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
-/** Starts nginx as a TCP and UDP proxy under test, with one worker. */
-record NginxStream() implements ProxySubject {
+/**
+ * Starts nginx as a TCP and UDP proxy under test, with one worker.
+ *
+ * @param terminatesTls selects Debian's build for the rows with TLS, which the stream module of conda-forge's lacks
+ */
+record NginxStream(boolean terminatesTls) implements ProxySubject {
     private static final Pattern PREFIX = Pattern.compile("--prefix=(\\S+)");
     private static final Pattern MODULES_PATH = Pattern.compile("--modules-path=(\\S+)");
 
     @Override
     public String name() {
-        return "nginx";
+        return terminatesTls ? "nginx-debian" : "nginx";
     }
 
     @Override
     public String version() throws IOException, InterruptedException {
-        return new NginxHttp().version();
+        return ExternalCommand.output(name(), "-v").strip();
     }
 
     @Override
@@ -38,8 +42,28 @@ record NginxStream() implements ProxySubject {
     }
 
     @Override
+    public boolean serves(ProxyScenario row) {
+        return terminatesTls == (row.transport() == ProxyScenario.Transport.TLS);
+    }
+
+    @Override
     public ServerLaunch configure(ProxyEnvironment site) throws IOException, InterruptedException {
-        return NginxHttp.foreground(site.folder(), 2 * site.connections() + 1024, loadStreamModule(), """
+        String tls = !terminatesTls
+                ? ""
+                : """
+                server {
+                  listen 127.0.0.1:%d ssl backlog=4096;
+                  ssl_protocols TLSv1.3;
+                  ssl_certificate %s;
+                  ssl_certificate_key %s;
+                  proxy_pass back;
+                }
+                """.formatted(
+                                site.tlsPort(),
+                                site.certificate().chain(),
+                                site.certificate().key());
+        String modules = terminatesTls ? "" : loadStreamModule();
+        return NginxHttp.foreground(name(), site.folder(), 2 * site.connections() + 1024, modules, """
                 stream {
                   proxy_timeout 10m;
                   upstream back { %2$s }
@@ -51,9 +75,12 @@ record NginxStream() implements ProxySubject {
                     listen 127.0.0.1:%1$d udp;
                     proxy_pass back;
                   }
+                  %3$s
                 }
                 """.formatted(
-                site.httpPort(), LoopbackAddresses.list(site.connections(), site.backendPort(), "server %s;", " ")));
+                        site.httpPort(),
+                        LoopbackAddresses.list(site.connections(), site.backendPort(), "server %s;", " "),
+                        tls));
     }
 
     /** Returns the directive that loads the stream module; empty if this nginx has it built in. */

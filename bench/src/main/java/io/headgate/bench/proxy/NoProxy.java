@@ -40,7 +40,7 @@ record NoProxy() implements ProxySubject {
 
     @Override
     public boolean serves(ProxyScenario row) {
-        return row.transport() != ProxyScenario.Transport.DATAGRAMS;
+        return row.transport() == ProxyScenario.Transport.PLAIN;
     }
 
     @Override

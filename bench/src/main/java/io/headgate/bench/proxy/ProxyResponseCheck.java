@@ -38,12 +38,15 @@ final class ProxyResponseCheck {
      */
     static void run(ProxyTestbed.Running running, boolean http2) throws IOException, InterruptedException {
         var site = running.site();
+        var tls = URI.create("https://127.0.0.1:" + site.tlsPort());
         if (!running.subject().readsRequests()) {
             checkBytes(running);
+            if (running.subject().serves(ProxyScenario.TCP_TLS_MESSAGE)) {
+                check(running, tls, HttpClient.Version.HTTP_1_1);
+            }
             return;
         }
         var plain = URI.create("http://127.0.0.1:" + site.httpPort());
-        var tls = URI.create("https://127.0.0.1:" + site.tlsPort());
         check(running, plain, HttpClient.Version.HTTP_1_1);
         check(running, tls, HttpClient.Version.HTTP_1_1);
         if (http2) {
@@ -143,6 +146,9 @@ final class ProxyResponseCheck {
                             answer.sslSession().map(SSLSession::getProtocol).orElse("none");
                     expect(where + "TLS", protocol, "TLSv1.3");
                 }
+            }
+            if (!running.subject().readsRequests()) {
+                return;
             }
             var answer = get(client, base.resolve(NginxBackend.HEADERS_PATH));
             var headers = List.of(answer.body().split("\n", -1));

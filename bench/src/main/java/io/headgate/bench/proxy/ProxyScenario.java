@@ -44,12 +44,17 @@ public record ProxyScenario(String title, RequestedBody body, Transport transpor
             new ProxyScenario("jwt-uncached", ProtectedBody.JWT, Transport.PLAIN, new BearerRequests(64, 20_000)),
             new ProxyScenario("forward-auth", ProtectedBody.FORWARD_AUTH, Transport.PLAIN, new BearerRequests(64, 1)));
 
+    static final ProxyScenario TCP_TLS_MESSAGE =
+            new ProxyScenario("tcp-tls-message", NginxBackend.Body.SMALL, Transport.TLS, new WrkLoad(64));
+
     /** For proxies that forward bytes. */
     static final List<ProxyScenario> LAYER_4 = List.of(
             new ProxyScenario("tcp-short", NginxBackend.Body.SMALL, Transport.PLAIN, new ConnectionPerRequestLoad(64)),
             new ProxyScenario("tcp-message", NginxBackend.Body.SMALL, Transport.PLAIN, new ClosedLoopRequests(64)),
             new ProxyScenario("tcp-serial", NginxBackend.Body.SMALL, Transport.PLAIN, new ClosedLoopRequests(1)),
             new ProxyScenario("tcp-bulk", NginxBackend.Body.MEBIBYTE, Transport.PLAIN, new WrkLoad(16)),
+            TCP_TLS_MESSAGE,
+            new ProxyScenario("tcp-tls-bulk", NginxBackend.Body.MEBIBYTE, Transport.TLS, new WrkLoad(16)),
             new ProxyScenario("udp-message", NginxBackend.Body.SMALL, Transport.DATAGRAMS, new UdpEchoLoad(64)));
 
     /** A subject's listeners. */

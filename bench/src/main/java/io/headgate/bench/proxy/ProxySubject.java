@@ -59,17 +59,18 @@ public sealed interface ProxySubject extends BenchSubject
     ServerLaunch configure(ProxyEnvironment site) throws IOException, InterruptedException;
 
     /** Those that forward bytes and that the command line names; see {@link BenchSubject#select}. */
-    static List<ProxySubject> selectLayer4(BenchArguments arguments, Path root) {
+    static List<ProxySubject> selectLayer4(BenchArguments arguments, Path root, String defaults) {
         return BenchSubject.select(
                 arguments,
                 root,
                 List.of(
                         new HaproxyTcp(/* splices= */ false),
                         new HaproxyTcp(/* splices= */ true),
-                        new NginxStream(),
+                        new NginxStream(/* terminatesTls= */ false),
+                        new NginxStream(/* terminatesTls= */ true),
                         new KernelNat(new HeadgateBuild("headgate", root, "")),
                         new NoProxy()),
-                "headgate,haproxy,nginx",
+                defaults,
                 HeadgateTcp::new);
     }
 
@@ -96,9 +97,9 @@ public sealed interface ProxySubject extends BenchSubject
         for (var subject : subjects) {
             switch (subject) {
                 case HaproxyHttp _, HaproxyTcp _ -> programs.add("haproxy");
-                case CaddyHttp _, TraefikHttp _ -> programs.add(subject.name());
+                case CaddyHttp _, TraefikHttp _, NginxStream _ -> programs.add(subject.name());
                 case KernelNat _ -> programs.add("nft");
-                case NginxHttp _, NginxStream _, HeadgateHttp _, HeadgateTcp _, NoProxy _ -> {}
+                case NginxHttp _, HeadgateHttp _, HeadgateTcp _, NoProxy _ -> {}
             }
         }
         return programs;
