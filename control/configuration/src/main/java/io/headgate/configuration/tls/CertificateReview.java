@@ -246,7 +246,8 @@ public final class CertificateReview {
             at.error(
                     Kind.CONFLICT,
                     "issuer " + issuer.name() + " cannot certify " + subject + ": " + obstacle
-                            + ". Use tls: local for a certificate from Headgate's own CA.");
+                            + ". Use " + (at.path().startsWith("listeners.") ? "issuer" : "tls")
+                            + ": local for a certificate from Headgate's own CA.");
         }
         return obstacle == null;
     }

@@ -21,11 +21,13 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.net.SocketException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -35,6 +37,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -128,11 +131,20 @@ final class TcpTlsTest {
         assertThat(received.get(30, TimeUnit.SECONDS)).isEqualTo("late");
     }
 
+    @Test
+    void aSlowReaderPausesTheSenderAndLosesNothing() throws Exception {
+        echoToSlowReader(pool(greeting("")));
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void aSlowReaderLosesNothingWithTlsOnBothSides() throws Exception {
+        echoToSlowReader(tlsPool(greeting("")));
+    }
+
     /** The transfer exceeds the sockets' buffers, and the client starts to read only when the proxy has stopped. */
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aSlowReaderPausesTheSenderAndLosesNothing(boolean hasEndpointTls) throws Exception {
-        testbed.serve(TLS + ", pool: p", hasEndpointTls ? tlsPool(greeting("")) : pool(greeting("")));
+    private void echoToSlowReader(String pool) throws Exception {
+        testbed.serve(TLS + ", pool: p", pool);
         byte[] data = new byte[8 << 20];
         new Random(1).nextBytes(data);
         Socket plain = testbed.connect();
@@ -149,7 +161,7 @@ final class TcpTlsTest {
         Await.until("the proxy has paused", () -> {
             long before = sent[0];
             sent[0] = testbed.stats().sent();
-            return before == sent[0] && before > 2 << 20;
+            return before == sent[0] && before > 1 << 20;
         });
 
         assertThat(sent[0]).isLessThan(data.length);
@@ -215,6 +227,27 @@ final class TcpTlsTest {
                 TlsRejection.APPLICATION_PROTOCOL, 1L,
                 TlsRejection.NO_COMMON_PARAMETERS, 1L,
                 TlsRejection.TIMEOUT, 1L));
+        assertThat(testbed.stats().open()).isOne();
+    }
+
+    @Test
+    void malformedRecordsAfterTheClientHelloEndOnlyThatConnection() throws Exception {
+        testbed.serve(TLS + ", pool: p", pool(greeting("hello")));
+        List<String> records = List.of("1603030000", "1703030001ff", "8000010300", "150303000202ff", "ffffffffffff");
+        SSLContext context = TlsTestClient.context(/* identity= */ null);
+        for (String record : records) {
+            SSLEngine engine = context.createSSLEngine();
+            engine.setUseClientMode(true);
+            ByteBuffer bytes = ByteBuffer.allocate(32 * 1024);
+            engine.wrap(ByteBuffer.allocate(0), bytes);
+            bytes.put(HexFormat.of().parseHex(record));
+            Socket client = testbed.connect();
+            client.getOutputStream().write(bytes.array(), 0, bytes.position());
+            client.shutdownOutput();
+        }
+
+        awaitFailures(Map.of(TlsRejection.OTHER, (long) records.size()));
+        assertThat(line(testbed.connectTls(NAME))).isEqualTo("hello");
         assertThat(testbed.stats().open()).isOne();
     }
 

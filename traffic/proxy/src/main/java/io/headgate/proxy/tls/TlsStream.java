@@ -26,6 +26,9 @@ public final class TlsStream {
     /** The JDK queues a reply to each key update. BoringSSL has the same limit. */
     private static final int MAX_UNANSWERED_RECORDS = 32;
 
+    /** The most steps of a handshake in a row that move no bytes. Only the engine's few tasks need any. */
+    private static final int MAX_STALLS = 16;
+
     private static final byte[] NOTHING = new byte[0];
 
     private final SSLEngine engine;
@@ -79,12 +82,17 @@ public final class TlsStream {
                 e.addSuppressed(second);
             }
             throw e;
+        } catch (RuntimeException e) {
+            // No pipeline would catch it, and it must end only this connection.
+            throw new SSLException(e);
         }
     }
 
     /** Wraps before each unwrap. The engine thus reports the end of the handshake before it reads any data. */
     private boolean exchangeHandshakeRecords(ByteBuf in, ByteBuf out) throws SSLException {
-        while (true) {
+        int stalls = 0;
+        while (stalls < MAX_STALLS) {
+            int before = in.readerIndex() + out.writerIndex();
             SSLEngineResult result = wrap(Unpooled.EMPTY_BUFFER, out);
             if (result.getStatus() == Status.OK && result.getHandshakeStatus() == HandshakeStatus.NEED_UNWRAP) {
                 result = unwrap(in, out);
@@ -107,7 +115,9 @@ public final class TlsStream {
                     task.run();
                 }
             }
+            stalls = in.readerIndex() + out.writerIndex() == before ? stalls + 1 : 0;
         }
+        throw new SSLException("the handshake makes no progress");
     }
 
     /**
