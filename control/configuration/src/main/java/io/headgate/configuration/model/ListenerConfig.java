@@ -8,7 +8,7 @@ import io.headgate.configuration.yaml.SizeRange;
 import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.nftables.KernelListener;
 import io.headgate.pki.CertifiedKey;
-import io.headgate.proxy.message.AddressPolicy;
+import io.headgate.proxy.message.ClientAccess;
 import io.headgate.proxy.route.SocketFile;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -348,7 +348,7 @@ public sealed interface ListenerConfig {
             Duration idleTimeout,
             int connections,
             @Nullable TcpTls tls,
-            @Nullable AddressPolicy access)
+            @Nullable ClientAccess access)
             implements Layer4 {
         public static final Duration DEFAULT_HEAD = Duration.ofSeconds(10);
         public static final Duration DEFAULT_IDLE = Duration.ofHours(1);
@@ -515,7 +515,7 @@ public sealed interface ListenerConfig {
             List<Share> shares,
             Duration idleTimeout,
             int sessions,
-            @Nullable AddressPolicy access)
+            @Nullable ClientAccess access)
             implements Layer4 {
         public static final Duration DEFAULT_IDLE = Duration.ofSeconds(30);
 

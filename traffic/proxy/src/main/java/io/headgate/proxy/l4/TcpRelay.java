@@ -660,8 +660,9 @@ public final class TcpRelay extends TimerWheel.Timer
 
     private void inputFailed(TcpSocket from, TcpSocket to) {
         TlsTransport tls = from.tls();
-        if (to == client && tls != null && tls.failure() != null) {
-            // In TLS 1.3, an endpoint rejects the pool's certificate only after the handshake.
+        // In TLS 1.3, an endpoint rejects the pool's certificate only after the handshake. An alert that follows our
+        // FIN is no news: OpenSSL sends one if the client has omitted close_notify.
+        if (to == client && tls != null && tls.failure() != null && !from.outputEnded()) {
             reportEndpointTls(ConnectFailureText.of(tls.failure()));
         }
         end(to, /* reset= */ true, System.nanoTime());

@@ -6,7 +6,7 @@ import io.headgate.proxy.filter.EvictingBudget;
 import io.headgate.proxy.filter.NodeBudget;
 import io.headgate.proxy.io.TcpSyscalls;
 import io.headgate.proxy.io.TimerWheel;
-import io.headgate.proxy.message.AddressPolicy;
+import io.headgate.proxy.message.ClientAccess;
 import io.headgate.proxy.route.PoolShares;
 import io.headgate.proxy.route.TcpListener;
 import io.headgate.proxy.stats.DisconnectReason;
@@ -88,7 +88,7 @@ public final class TcpWorkerListener extends TimerWheel.Timer {
     }
 
     boolean allows(InetAddress client) {
-        AddressPolicy access = listener.access();
+        ClientAccess access = listener.access();
         return access == null || access.allows(client.getAddress());
     }
 

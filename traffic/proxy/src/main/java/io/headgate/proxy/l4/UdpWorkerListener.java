@@ -6,7 +6,7 @@ import io.headgate.balance.TriedEndpoints;
 import io.headgate.handover.InheritedSockets;
 import io.headgate.proxy.filter.EvictingBudget;
 import io.headgate.proxy.io.TimerWheel;
-import io.headgate.proxy.message.AddressPolicy;
+import io.headgate.proxy.message.ClientAccess;
 import io.headgate.proxy.resolve.AddressSelector.AddressState;
 import io.headgate.proxy.route.PoolShares;
 import io.headgate.proxy.route.UdpListener;
@@ -214,7 +214,7 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
 
     /** Opens a session for a datagram, or counts the datagram as dropped and returns null. */
     private @Nullable UdpSession begin(UdpSession.Client client, TriedEndpoints tried, long nowNanos) {
-        AddressPolicy access = listener.access();
+        ClientAccess access = listener.access();
         if (access != null && !access.allows(client.address().getAddress().getAddress())) {
             // Not logged, because this loss is intended.
             stats.dropped(DropReason.ACCESS_DENIED, 1);

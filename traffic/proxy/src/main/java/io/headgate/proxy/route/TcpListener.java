@@ -1,8 +1,8 @@
 package io.headgate.proxy.route;
 
 import io.headgate.http.HostTable;
-import io.headgate.proxy.message.AddressPolicy;
 import io.headgate.proxy.message.CidrSet;
+import io.headgate.proxy.message.ClientAccess;
 import io.headgate.proxy.tls.TcpTermination;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -32,7 +32,7 @@ public record TcpListener(
         int maxConnections,
         Duration drain,
         @Nullable TcpTermination tls,
-        @Nullable AddressPolicy access)
+        @Nullable ClientAccess access)
         implements Listener {
 
     public TcpListener {

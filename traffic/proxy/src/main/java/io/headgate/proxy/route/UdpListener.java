@@ -1,6 +1,6 @@
 package io.headgate.proxy.route;
 
-import io.headgate.proxy.message.AddressPolicy;
+import io.headgate.proxy.message.ClientAccess;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Objects;
@@ -23,7 +23,7 @@ public record UdpListener(
         Duration idle,
         int maxSessions,
         Duration drain,
-        @Nullable AddressPolicy access)
+        @Nullable ClientAccess access)
         implements Listener {
 
     public UdpListener {

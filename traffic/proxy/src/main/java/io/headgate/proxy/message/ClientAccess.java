@@ -1,7 +1,7 @@
 package io.headgate.proxy.message;
 
 /** Decides by its IP address whether a client is served. Immutable. */
-public interface AddressPolicy {
+public interface ClientAccess {
     /** Returns whether the client with this address of 4 or 16 bytes is served. */
     boolean allows(byte[] clientAddress);
 }
