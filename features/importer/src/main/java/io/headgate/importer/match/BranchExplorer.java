@@ -3,6 +3,7 @@ package io.headgate.importer.match;
 import io.headgate.importer.match.RequestCondition.FieldIs;
 import io.headgate.importer.match.RequestCondition.ListenerIn;
 import io.headgate.importer.match.RequestCondition.MethodIn;
+import io.headgate.importer.match.RequestCondition.Unless;
 import io.headgate.importer.source.SourceException;
 import io.headgate.importer.source.SourceLine;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -30,20 +32,27 @@ public final class BranchExplorer {
     /** For one server. Independent conditions multiply, so twenty of them would take a million runs. */
     private static final int MAX_RUNS = 50_000;
 
-    /** The limit of {@link #MAX_RUNS}, which all runs for a server share. */
+    /** How many runs each directive adds to {@link #MAX_RUNS}, so that a long list of conditions is no error. */
+    private static final int RUNS_PER_DIRECTIVE = 4;
+
+    /** The limit on runs and the settings, which all runs for a server share. */
     private static final class Budget {
         private final SourceLine server;
+        private final long limit;
+        private final boolean rejectsFirst;
         private int runs;
 
-        Budget(SourceLine server) {
+        Budget(SourceLine server, long limit, boolean rejectsFirst) {
             this.server = server;
+            this.limit = limit;
+            this.rejectsFirst = rejectsFirst;
         }
 
         void spend() {
-            if (++runs > MAX_RUNS) {
+            if (++runs > limit) {
                 throw new SourceException(
                         server,
-                        "the conditions of this block have more than " + MAX_RUNS
+                        "the conditions of this block have more than " + limit
                                 + " combinations. Remove some, and port them by hand.");
             }
         }
@@ -60,7 +69,14 @@ public final class BranchExplorer {
     }
 
     /** A condition that was open when a run tested it, with what the run knew until then. */
-    private record Assumption(RequestCondition condition, Failing failing, List<String> listeners) {}
+    private record Assumption(
+            RequestCondition condition,
+            Failing failing,
+            List<String> listeners,
+            @Nullable Checkpoint checkpoint) {}
+
+    /** The latest state of each part of the translation that has saved one. */
+    private record Checkpoint(@Nullable Checkpoint earlier, Object start, Object state) {}
 
     private final Budget budget;
     private final List<RequestCondition> holding;
@@ -69,6 +85,7 @@ public final class BranchExplorer {
     private final Map<RequestCondition, Integer> positions = new HashMap<>();
     private Failing failing;
     private List<String> listeners;
+    private @Nullable Checkpoint checkpoint;
 
     private BranchExplorer(
             Budget budget, List<RequestCondition> holding, @Nullable Failing inherited, List<String> listeners) {
@@ -86,7 +103,16 @@ public final class BranchExplorer {
 
     /** Returns the starting point for a server, where nothing is known but its listeners. */
     public static BranchExplorer of(SourceLine server, List<String> listeners) {
-        return new BranchExplorer(new Budget(server), List.of(), null, listeners);
+        return new BranchExplorer(new Budget(server, MAX_RUNS, /* rejectsFirst= */ false), List.of(), null, listeners);
+    }
+
+    /**
+     * Like {@link #of}, for a server with any number of directives. If all requests that fail a condition get the same
+     * route, that route comes first, with {@code not}, and the other routes do without the condition.
+     */
+    public static BranchExplorer ofScript(SourceLine server, List<String> listeners, int directives) {
+        var budget = new Budget(server, MAX_RUNS + (long) RUNS_PER_DIRECTIVE * directives, /* rejectsFirst= */ true);
+        return new BranchExplorer(budget, List.of(), null, listeners);
     }
 
     /**
@@ -99,29 +125,64 @@ public final class BranchExplorer {
         if (conditions.stream().anyMatch(condition -> known(condition) == Truth.NEVER)) {
             return List.of();
         }
-        return explore(conditions, failing, listeners, translation);
+        return explore(conditions, failing, listeners, checkpoint, translation);
     }
 
     private List<ConditionalRoute> explore(
             List<RequestCondition> conditions,
             Failing excluded,
             List<String> possibleListeners,
+            @Nullable Checkpoint saved,
             Function<BranchExplorer, List<ConditionalRoute>> translation) {
         budget.spend();
         List<RequestCondition> all = new ArrayList<>(holding);
         all.addAll(conditions);
         var run = new BranchExplorer(budget, all, excluded, possibleListeners);
+        run.checkpoint = saved;
         @SuppressWarnings("JdkObsolete") // Grows at the front, and is compared with lists.
         List<ConditionalRoute> routes = new LinkedList<>(translation.apply(run));
         for (Assumption assumption : run.assumptions.reversed()) {
             List<RequestCondition> condition = List.of(assumption.condition());
-            List<ConditionalRoute> branch =
-                    run.explore(condition, assumption.failing(), assumption.listeners(), translation);
-            if (branch.size() != routes.size() || !branch.equals(under(condition, routes))) {
+            List<ConditionalRoute> branch = run.explore(
+                    condition, assumption.failing(), assumption.listeners(), assumption.checkpoint(), translation);
+            if (budget.rejectsFirst && isRejection(assumption.condition(), branch, routes)) {
+                routes.set(0, routes.getFirst().under(List.of(new Unless(assumption.condition()))));
+                branch.forEach(route -> routes.add(route.withoutFirstCondition()));
+            } else if (branch.size() != routes.size() || !branch.equals(under(condition, routes))) {
                 routes.addAll(0, branch);
             }
         }
         return under(conditions, routes);
+    }
+
+    /** A path under {@code not} would reject its other spellings, and listeners are not part of {@code match}. */
+    private static boolean isRejection(
+            RequestCondition condition, List<ConditionalRoute> holding, List<ConditionalRoute> failing) {
+        return holding.size() > 2
+                && failing.size() == 1
+                && failing.getFirst().conditions().isEmpty()
+                && condition.isAboutHead();
+    }
+
+    /**
+     * Saves how far a part of the translation has come. Runs that branch off later can {@link #resume} there, so a list
+     * of conditions takes linear time.
+     *
+     * @param start everything that the part depends on, apart from the conditions
+     */
+    public void save(Object start, Object state) {
+        boolean replaces = checkpoint != null && checkpoint.start().equals(start);
+        checkpoint = new Checkpoint(checkpoint != null && replaces ? checkpoint.earlier() : checkpoint, start, state);
+    }
+
+    /** Returns the state that was last saved for an equal start, before this run branched off or since. */
+    public <T> Optional<T> resume(Object start, Class<T> type) {
+        for (Checkpoint each = checkpoint; each != null; each = each.earlier()) {
+            if (each.start().equals(start)) {
+                return Optional.of(type.cast(each.state()));
+            }
+        }
+        return Optional.empty();
     }
 
     private static List<ConditionalRoute> under(List<RequestCondition> conditions, List<ConditionalRoute> routes) {
@@ -143,7 +204,7 @@ public final class BranchExplorer {
 
     private boolean decide(RequestCondition condition, Truth truth) {
         if (truth == Truth.DEPENDS) {
-            assumptions.add(new Assumption(condition, failing, listeners));
+            assumptions.add(new Assumption(condition, failing, listeners, checkpoint));
             positions.put(condition, positions.size());
             failing = new Failing(failing.outer(), positions, positions.size());
             if (condition instanceof ListenerIn(var names)) {

@@ -39,6 +39,10 @@ public record ConditionalRoute(
         return new ConditionalRoute(all, capturing, body);
     }
 
+    public ConditionalRoute withoutFirstCondition() {
+        return new ConditionalRoute(conditions.subList(1, conditions.size()), capturing, body);
+    }
+
     /** Returns those of the listeners on which the route applies. */
     public List<String> listeners(List<String> candidates) {
         List<String> listeners = new ArrayList<>(candidates);

@@ -29,6 +29,16 @@ public sealed interface RequestCondition {
         };
     }
 
+    /** Whether the condition tests neither the path nor the listener. */
+    default boolean isAboutHead() {
+        return switch (this) {
+            case MethodIn _, FieldIs _, KeyIs _, ClientIn _ -> true;
+            case PathIs _, PathStartsWith _, PathMatches _, ListenerIn _ -> false;
+            case Unless(var excluded) -> excluded.isAboutHead();
+            case AllOf(var conditions) -> conditions.stream().allMatch(RequestCondition::isAboutHead);
+        };
+    }
+
     /** Returns the most that conditions which all hold reveal of the path. */
     static KnownText knownPath(Iterable<RequestCondition> conditions) {
         String longest = "/";

@@ -30,12 +30,14 @@ public final class SearchRegex {
     private final boolean ignoresCase;
     private final WholeRegex whole;
     private final Pattern pattern;
+    private final String literalStart;
 
     private SearchRegex(String source, boolean ignoresCase, WholeRegex whole) {
         this.source = source;
         this.ignoresCase = ignoresCase;
         this.whole = whole;
         pattern = Pattern.compile(whole.regex());
+        literalStart = literalStart(source, ignoresCase);
     }
 
     /** Returns the expression, unless Headgate cannot match it. */
@@ -71,7 +73,7 @@ public final class SearchRegex {
 
     /** Returns text with which every match starts. */
     public String literalStart() {
-        return literalStart(source, ignoresCase);
+        return literalStart;
     }
 
     /** Returns text with which every match of an expression starts, even if Headgate cannot match the expression. */

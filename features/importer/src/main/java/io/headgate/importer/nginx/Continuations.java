@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,14 +22,12 @@ final class Continuations {
     private static final int MAX_MARKS = 64;
 
     /** @param step the index of the next directive in the scope's block */
-    record Continuation(String mark, NginxScope scope, int step, SymbolicRequest from) {
+    record Continuation(
+            String mark, NginxScope scope, int step, SymbolicRequest from, Map<String, ValueTemplate> variables) {
         /** Returns the request as it arrives at the routes of the mark. */
         SymbolicRequest request(BranchExplorer run) {
             var request = new SymbolicRequest(from.server, run, scope);
-            request.variables.putAll(lasting(from));
-            for (int group = 1; group <= 9 && step < scope.block().children().size(); group++) {
-                request.variables.put(String.valueOf(group), PathCaptures.unknown("a capture from before a rewrite"));
-            }
+            request.variables.putAll(variables);
             request.denial = from.denial;
             request.isLocated = !scope.block().name().equals("server");
             return request;
@@ -46,14 +45,14 @@ final class Continuations {
 
     /** Returns the mark with which a request continues at a step. After a server's last step come its locations. */
     String mark(SymbolicRequest request, NginxDirective cause, NginxScope scope, int step) {
-        var key = new Key(scope.block(), step, lasting(request), request.denial);
+        var key = new Key(scope.block(), step, lasting(request, cause, scope, step), request.denial);
         if (!marks.containsKey(key) && marks.size() == MAX_MARKS) {
             throw new UntranslatableException(cause, "Too many rewrites test the results of others. Add last to them.");
         }
         return marks.computeIfAbsent(key, _ -> {
             boolean isAtEnd = step == scope.block().children().size();
             String mark = request.server.routes.mark(isAtEnd ? "locations" : "rewritten");
-            untranslated.add(new Continuation(mark, scope, step, request.copy(request.branches)));
+            untranslated.add(new Continuation(mark, scope, step, request.copy(request.branches), key.variables()));
             return mark;
         });
     }
@@ -63,13 +62,28 @@ final class Continuations {
         return Optional.ofNullable(untranslated.poll());
     }
 
-    /** Returns the variables of {@code set}. Those that derive from the old path or query become unknown. */
-    private static Map<String, ValueTemplate> lasting(SymbolicRequest request) {
-        Map<String, ValueTemplate> lasting = new HashMap<>();
-        request.variables.forEach((name, value) -> {
-            if (request.server.sets(name) && request.server.translation.isRead("$" + name)) {
-                boolean changes = value.toString().matches("(?s).*\\$\\{(#|path|[?&]?query).*");
-                lasting.put(name, changes ? PathCaptures.unknown("$" + name + " after a rewrite") : value);
+    /**
+     * Returns the variables that the remaining steps may read. Those that derive from the old path or query are taken
+     * from the target that the client sent.
+     */
+    private static Map<String, ValueTemplate> lasting(
+            SymbolicRequest request, NginxDirective cause, NginxScope scope, int step) {
+        ServerTranslator server = request.server;
+        Lookups lookups = server.translation.lookups;
+        Map<String, ValueTemplate> lasting = new HashMap<>(server.hostCaptures);
+        lasting.keySet().removeIf(LookupTable::isGroup);
+        new TreeMap<>(request.variables).forEach((name, value) -> {
+            boolean changes = lookups.dependsOnTarget(value);
+            if (LookupTable.isGroup(name)) {
+                if (step < scope.block().children().size()) {
+                    lasting.put(name, PathCaptures.unknown("a capture from before a rewrite"));
+                }
+            } else if (server.variables.sets(name)
+                    ? server.translation.isRead("$" + name)
+                    : changes
+                            && server.variables.isReadInLocations(name)
+                            && server.translation.table(name).isPresent()) {
+                lasting.put(name, changes ? lookups.fromSentTarget(cause, value) : value);
             }
         });
         return lasting;

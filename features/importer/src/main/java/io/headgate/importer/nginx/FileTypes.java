@@ -1,21 +1,14 @@
 package io.headgate.importer.nginx;
 
 import io.headgate.importer.match.KnownText;
-import io.headgate.importer.match.RequestCondition.PathMatches;
-import io.headgate.importer.match.SearchRegex;
 import io.headgate.importer.nginx.LocationOrder.Selector;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.output.OutputMap;
-import io.headgate.importer.output.ValueTemplate;
 import io.headgate.proxy.files.MediaTypes;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -25,7 +18,6 @@ import java.util.stream.Stream;
 
 /** Translates {@code types} and {@code default_type}, which give a response its type by an extension. */
 final class FileTypes {
-    private static final String SENT_TYPE = "sent_http_content_type";
 
     /** The types to which nginx adds the charset by default. */
     private static final Set<String> CHARSET_TYPES = Set.of(
@@ -178,72 +170,5 @@ final class FileTypes {
                 .filter(_ -> CHARSET_TYPES.contains(type))
                 .map(name -> type + "; charset=" + name)
                 .orElse(type);
-    }
-
-    /**
-     * Sets {@code $sent_http_content_type} if a map derives headers from it, as in {@code expires $by_type}. The
-     * request branches by its extension, once for each set of types that get the same headers.
-     */
-    void resolveSentType() {
-        List<NginxDirective> users = Stream.concat(scope.find("expires").stream(), scope.all("add_header").stream())
-                .filter(directive -> sentTypeMap(directive).isPresent())
-                .toList();
-        if (users.isEmpty()) {
-            return;
-        }
-        KnownText path = request.known(request.uri);
-        if (!path.isComplete() && !request.uri.equals(SymbolicRequest.PATH)) {
-            return;
-        }
-        users.forEach(user -> user.entry()
-                .differs("The type is taken from the extension of the path, and a path without one counts as HTML."));
-        String extension = extension(path.start());
-        setSentType(request, path.isComplete() ? of(extension.isEmpty() ? "html" : extension) : branchByType(users));
-    }
-
-    private Optional<NginxDirective> sentTypeMap(NginxDirective user) {
-        return user.args().stream()
-                .filter(arg -> arg.startsWith("$"))
-                .flatMap(
-                        arg -> request.server.translation.table(arg.substring(1).toLowerCase(Locale.ROOT)).stream())
-                .filter(map -> map.arg(0).equals("$" + SENT_TYPE))
-                .findFirst();
-    }
-
-    /** Returns a type that gets the same headers as those of this branch. */
-    private String branchByType(List<NginxDirective> users) {
-        Map<List<ValueTemplate>, List<String>> groups = new LinkedHashMap<>();
-        Stream.concat(configured.keySet().stream(), MediaTypes.builtIn().keySet().stream())
-                .filter(extension -> extension.matches("\\w+") && mayBeRequested(extension))
-                .distinct()
-                .sorted()
-                .forEach(extension -> groups.computeIfAbsent(values(users, of(extension)), _ -> new ArrayList<>())
-                        .add(extension));
-        groups.remove(values(users, defaultType()));
-        List<List<String>> bySize = groups.values().stream()
-                .sorted(Comparator.comparingInt(List::size))
-                .toList();
-        for (List<String> extensions : bySize) {
-            String source = "\\.(?:" + String.join("|", extensions) + ")$";
-            boolean hasDirectories = extensions.contains("html") && mayBeRequested("");
-            SearchRegex regex = request.server.translation.regex(
-                    users.getFirst(), hasDirectories ? source + "|/[^./]*$" : source, /* ignoreCase= */ true);
-            if (request.branches.holds(new PathMatches(regex))) {
-                return of(extensions.getFirst());
-            }
-        }
-        return defaultType();
-    }
-
-    private List<ValueTemplate> values(List<NginxDirective> users, String type) {
-        SymbolicRequest typed = request.copy(request.branches);
-        setSentType(typed, type);
-        return users.stream()
-                .map(user -> typed.expand(user, String.join(" ", user.args())))
-                .toList();
-    }
-
-    private void setSentType(SymbolicRequest typed, String type) {
-        typed.variables.put(SENT_TYPE, ValueTemplate.literal(withCharset(type)));
     }
 }

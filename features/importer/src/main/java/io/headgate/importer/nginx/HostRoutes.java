@@ -94,6 +94,7 @@ final class HostRoutes {
         if (written.stream().anyMatch(route -> route.has("pool"))) {
             hiddenHeaders.forEach(header -> host.map("headers").map("response").add("remove", header));
         }
+        written.stream().filter(route -> route.has("split")).forEach(route -> route.remove("pool"));
         host.put("routes", written);
     }
 

@@ -6,7 +6,6 @@ import io.headgate.importer.match.RequestCondition.ClientIn;
 import io.headgate.importer.match.RequestCondition.FieldIs;
 import io.headgate.importer.match.RequestCondition.MethodIn;
 import io.headgate.importer.match.RequestCondition.PathIs;
-import io.headgate.importer.match.RequestCondition.PathMatches;
 import io.headgate.importer.match.SearchRegex;
 import io.headgate.importer.match.Truth;
 import io.headgate.importer.nginx.syntax.NginxDirective;
@@ -18,19 +17,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Evaluates the tests of one {@code if} or {@code map} for one request, as conditions that a route can have. */
+/** Evaluates the tests of one {@code if} for one request, as conditions that a route can have. */
 final class IfConditions {
-    /** A longer map of {@code $request_uri} becomes exact paths, which Headgate finds faster than expressions. */
-    private static final int MAX_URI_ROWS = 200;
-
-    /** Parts of an expression that mention the query without requiring one, such as {@code (\?|$)}. */
-    private static final Pattern OPTIONAL_QUERY =
-            Pattern.compile("\\[\\^[^]]*]|\\\\\\?\\|\\$|\\$\\|\\\\\\?|\\\\\\?\\.[*+]\\)\\?");
-
-    private static final ValueTemplate URI = ValueTemplate.variable("uri");
+    /** Matches what nginx takes for true: anything but the empty text and {@code 0}. */
+    private static final String TRUE = "(?s)[^0].*|0.+";
 
     /** The methods against which a regular expression is tested, besides the words in the expression itself. */
     private static final List<String> METHODS = List.of(
@@ -98,7 +90,7 @@ final class IfConditions {
         }
         String operator = words.get(1);
         boolean isMet = switch (operator) {
-            case "=", "!=" -> isEqual(subject, literal(words.get(2)), /* ignoreCase= */ false);
+            case "=", "!=" -> isEqual(subject, request.expand(directive, words.get(2)));
             case "~", "!~", "~*", "!~*" -> matches(subject, words.get(2), operator.endsWith("*"));
             default -> throw directive.invalid(operator + " (expected: =, !=, ~, !~, ~* or !~*)");
         };
@@ -109,65 +101,61 @@ final class IfConditions {
         if (KnownText.of(subject).start().matches("[^0].*")) {
             return true;
         }
+        Lookups lookups = request.server.translation.lookups;
+        if (lookups.isLookup(subject)) {
+            boolean isFlag = lookups.outcomes(subject)
+                    .filter(texts -> texts.stream().allMatch(List.of("", "0", "1")::contains))
+                    .isPresent();
+            return holds(subject, isFlag ? "1" : TRUE, /* isRegex= */ true);
+        }
         return TextConditions.variable(subject).matches("(header|query)\\..*")
-                ? holds(subject, "(?s)[^0].*|0.+", /* isRegex= */ true)
-                : !isEqual(subject, "", false) && !isEqual(subject, "0", false);
+                ? holds(subject, TRUE, /* isRegex= */ true)
+                : !isEqual(subject, "") && !isEqual(subject, "0");
     }
 
     private boolean holds(ValueTemplate subject, String value, boolean isRegex) {
-        if (subject.uses("client")) {
-            request.server.translation.access.requireSameClient(request);
-        }
-        return branches.holds(TextConditions.of(directive, subject, value, isRegex));
+        return branches.holds(TextConditions.of(request, directive, subject, value, isRegex));
     }
 
-    private String literal(String text) {
-        ValueTemplate value = request.expand(directive, text);
-        if (!value.isLiteral()) {
-            throw new UntranslatableException(directive, "Headgate compares a request only with fixed values.");
+    private boolean isEqual(ValueTemplate one, ValueTemplate other) {
+        if (one.isLiteral() || other.isLiteral()) {
+            return other.isLiteral() ? isEqual(one, other.text()) : isEqual(other, one.text());
         }
-        return value.text();
+        // No header has a line break, so a client cannot move the boundary between the two.
+        return one.equals(other) || holds(one.plus("\n").plus(other), "([^\\n]*)\\n\\1", /* isRegex= */ true);
     }
 
-    boolean isEqual(ValueTemplate subject, String text, boolean ignoreCase) {
-        Predicate<String> equal = ignoreCase ? text::equalsIgnoreCase : text::equals;
+    boolean isEqual(ValueTemplate subject, String text) {
+        Predicate<String> equal = text::equals;
         if (subject.isLiteral()) {
             return equal.test(subject.text());
         }
-        if (!ignoreCase && KnownText.of(subject).isEqualTo(text) == Truth.NEVER) {
+        if (KnownText.of(subject).isEqualTo(text) == Truth.NEVER) {
             return false;
         }
         String name = TextConditions.variable(subject);
-        if (name.equals("uri") && directive.children().size() > MAX_URI_ROWS && text.matches("/[^?%]*")) {
-            directive.entry().differs("Headgate compares the current path, in its case and without the query.");
-            return branches.holds(new PathIs(text));
-        }
-        String quoted = WholeRegex.quote(text);
-        boolean foldsCase = ignoreCase && text.chars().anyMatch(Character::isLetter);
         return switch (name) {
             case "scheme", "port" -> isOnListener(name, equal);
             case "method" -> isMethod(text, equal);
-            case "path" ->
-                foldsCase ? isPathInAnyCase(quoted) : text.startsWith("/") && branches.holds(new PathIs(text));
+            case "path" -> text.startsWith("/") && branches.holds(new PathIs(text));
             case "protocol" -> isProtocol(equal);
-            case "host" -> matches(subject, "^" + quoted + "$", /* ignoreCase= */ false);
+            case "host" -> matches(subject, "^" + WholeRegex.quote(text) + "$", /* ignoreCase= */ false);
             case "client" -> isClient(text);
             case "client-certificate.verify" -> hasVerifyResult(equal);
             default -> {
                 if (name.startsWith("cookie.")) {
-                    yield hasCookie(name.substring("cookie.".length()), text, ignoreCase);
+                    yield hasCookie(name.substring("cookie.".length()), text);
                 }
                 yield text.isEmpty()
                         ? !holds(subject, "(?s).+", /* isRegex= */ true)
-                        : holds(subject, foldsCase ? "(?i)" + quoted : text, foldsCase);
+                        : holds(subject, text, /* isRegex= */ false);
             }
         };
     }
 
     /** Searches the header, because nginx ignores the case of the name. */
-    private boolean hasCookie(String name, String text, boolean ignoreCase) {
-        String quoted = WholeRegex.quote(text);
-        String value = text.isEmpty() ? "[^;].*" : (ignoreCase ? quoted : "(?-i:" + quoted + ")") + "(?:;.*)?";
+    private boolean hasCookie(String name, String text) {
+        String value = text.isEmpty() ? "[^;].*" : "(?-i:" + WholeRegex.quote(text) + ")(?:;.*)?";
         String regex = "(?is)(?:.*[; ])?" + WholeRegex.quote(name) + "=" + value;
         return branches.holds(new FieldIs("headers", "cookie", regex, /* isRegex= */ true)) != text.isEmpty();
     }
@@ -186,17 +174,13 @@ final class IfConditions {
                 && branches.holds(TextConditions.text(ValueTemplate.variable("protocol"), String.join("|", protocols)));
     }
 
-    private boolean isPathInAnyCase(String quoted) {
-        return branches.holds(new PathMatches(request.server.translation.regex(directive, "^" + quoted + "$", true)));
-    }
-
     /** Searches a value, and sets the captures if it matches. */
     boolean matches(ValueTemplate subject, String source, boolean ignoreCase) {
         SearchRegex regex = request.server.translation.regex(directive, source, ignoreCase);
         if (subject.isLiteral()) {
             boolean matches = regex.matches(KnownText.of(subject)) == Truth.ALWAYS;
             if (matches) {
-                request.captureMatch(regex, subject);
+                request.captureMatch(directive, regex, subject);
             }
             return matches;
         }
@@ -208,8 +192,8 @@ final class IfConditions {
         }
         Predicate<String> test = text -> regex.matches(new KnownText(text, true)) == Truth.ALWAYS;
         String name = TextConditions.variable(subject);
-        if (name.equals("host") || name.equals("uri")) {
-            return name.equals("host") ? matchesHost(regex, test) : matchesRequestUri(regex);
+        if (name.equals("host")) {
+            return matchesHost(regex, test);
         }
         String whole = regex.whole().regex();
         boolean matches = switch (name) {
@@ -220,10 +204,10 @@ final class IfConditions {
             // nginx takes a missing header or parameter for an empty one.
             default ->
                 holds(subject, whole, true)
-                        || (name.matches("(header|query)\\..*") && test.test("") && isEqual(subject, "", false));
+                        || (name.matches("(header|query)\\..*") && test.test("") && isEqual(subject, ""));
         };
         if (matches) {
-            request.captureFromText(regex, subject);
+            request.captureFromText(directive, regex, subject);
         }
         return matches;
     }
@@ -237,12 +221,16 @@ final class IfConditions {
         boolean namesDirectory = source.toLowerCase(Locale.ROOT)
                 .contains(directory.substring(directory.lastIndexOf('/') + 1).toLowerCase(Locale.ROOT));
         if (isAnchored || namesDirectory || regex.matches(new KnownText(directory, true)) == Truth.ALWAYS) {
-            throw new UntranslatableException(directive, "Test $uri in place of the name of the file.");
+            boolean matches = holds(file, regex.whole().regex(), /* isRegex= */ true);
+            if (matches) {
+                request.captureFromText(directive, regex, file);
+            }
+            return matches;
         }
         boolean matches = request.search(directive, regex, SymbolicRequest.PATH);
         if (matches && source.matches("\\^?\\(\\.[*+].*")) {
-            // The first group would include the directory.
-            request.captureUnknown(regex);
+            // The first group includes the directory.
+            request.captureFromText(directive, regex, file);
         }
         return matches;
     }
@@ -272,68 +260,31 @@ final class IfConditions {
         }
     }
 
-    /** Tests the host's own names one by one where that makes the captures known, or the condition unnecessary. */
+    /** Tests the host's own names one by one, if they are all exact. That may make the condition unnecessary. */
     private boolean matchesHost(SearchRegex regex, Predicate<String> test) {
+        NginxTranslation translation = request.server.translation;
+        if (!request.server.hasOnlyExactNames()) {
+            boolean matches = branches.holds(TextConditions.host(translation, directive, regex.source()));
+            if (matches) {
+                request.captureFromText(directive, regex, ValueTemplate.variable("host"));
+            }
+            return matches;
+        }
         List<String> names = request.server.hostNames;
-        List<String> exact =
-                names.stream().filter(name -> !name.startsWith("*")).toList();
-        boolean areAllExact = exact.size() == names.size();
-        if (areAllExact && regex.whole().groups() == 0 && exact.stream().allMatch(test)) {
+        List<String> matching = request.server.hostNamesFrom(regex.literalStart()).stream()
+                .filter(test)
+                .toList();
+        if (regex.whole().groups() == 0 && matching.size() == names.size()) {
             return true;
         }
-        NginxTranslation translation = request.server.translation;
-        for (String name : areAllExact || regex.whole().groups() > 0 ? exact : List.<String>of()) {
-            if (test.test(name)
-                    && (names.size() == 1
-                            || branches.holds(
-                                    TextConditions.host(translation, directive, "^" + WholeRegex.quote(name) + "$")))) {
-                request.captureMatch(regex, ValueTemplate.literal(name));
+        for (String name : matching) {
+            if (names.size() == 1
+                    || branches.holds(
+                            TextConditions.host(translation, directive, "^" + WholeRegex.quote(name) + "$"))) {
+                request.captureMatch(directive, regex, ValueTemplate.literal(name));
                 return true;
             }
         }
-        boolean redirectsWithCaptures = regex.whole().groups() > 0
-                && directive.children("return").stream()
-                        .anyMatch(each -> each.lastArg().matches(".+//.*\\$[1-9].*"));
-        if (!areAllExact && redirectsWithCaptures && exact.stream().anyMatch(test)) {
-            directive.entry().differs("It applies only to the exact names of the server.");
-            return false;
-        }
-        boolean matches = !areAllExact && branches.holds(TextConditions.host(translation, directive, regex.source()));
-        if (matches) {
-            request.captureFromText(regex, ValueTemplate.variable("host"));
-        }
-        return matches;
-    }
-
-    /** The test is exact. But only a condition on the path has captures, so those are taken from the path. */
-    private boolean matchesRequestUri(SearchRegex regex) {
-        if (!branches.holds(TextConditions.text(URI, regex.whole().regex()))) {
-            return false;
-        }
-        String source = regex.source();
-        boolean needsQuery = OPTIONAL_QUERY.matcher(source).replaceAll("").matches("(?s).*(\\\\\\?|[=&]|//).*");
-        if (needsQuery || !usesCaptures(regex)) {
-            request.captureFromText(regex, URI);
-            return true;
-        }
-        directive.entry().differs("Headgate takes the captures from the current path, which must match too.");
-        if (!request.search(directive, regex, SymbolicRequest.PATH)) {
-            // An expression that is not about the start of the path may be a restriction on the query.
-            request.captureUnknown(regex);
-            return !RewriteScript.redirects(directive) && !source.matches("\\^?\\(?/.*");
-        }
-        if (source.matches(".*\\((/|\\\\\\?)?\\.[*+]\\)\\??\\$?")
-                && regex.whole().groups() <= 9) {
-            request.appendToCapture(regex, regex.whole().groups(), RequestTarget.withMark(SymbolicRequest.QUERY));
-        }
-        return true;
-    }
-
-    private boolean usesCaptures(SearchRegex regex) {
-        return !regex.whole().names().isEmpty()
-                || (regex.whole().groups() > 0
-                        && directive.children().stream()
-                                .flatMap(child -> child.args().stream())
-                                .anyMatch(arg -> arg.matches("(?s).*\\$\\{?[1-9].*")));
+        return false;
     }
 }

@@ -1,6 +1,7 @@
 package io.headgate.importer.nginx;
 
 import io.headgate.importer.match.KnownText;
+import io.headgate.importer.match.PrefixIndex;
 import io.headgate.importer.match.RequestCondition;
 import io.headgate.importer.match.RequestCondition.AllOf;
 import io.headgate.importer.match.RequestCondition.PathIs;
@@ -13,8 +14,12 @@ import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -86,28 +91,35 @@ final class LocationOrder {
 
     private final List<Candidate> candidates = new ArrayList<>();
 
+    private final List<Candidate> reachable;
+    private final PrefixIndex index = new PrefixIndex();
+
     LocationOrder(NginxScope server) {
         addAll(server, List.of(), Role.HANDLER);
+        int count = 0;
+        for (Candidate candidate : candidates) {
+            String start = RequestCondition.knownPath(candidate.conditions()).start();
+            // A path that a rewrite has built may lack the slash.
+            index.add(start.equals("/") ? "" : start, count++);
+        }
+        count = 0;
+        while (new AllOf(candidates.get(count).conditions()).onPath(new KnownText("/", false)) != Truth.ALWAYS) {
+            count++;
+        }
+        reachable = List.copyOf(candidates.subList(0, count + 1));
     }
 
     /** Returns the list. Its last entry has no conditions. */
     List<Candidate> candidates() {
-        List<Candidate> list = new ArrayList<>();
-        for (Candidate candidate : candidates) {
-            list.add(candidate);
-            if (new AllOf(candidate.conditions()).onPath(new KnownText("/", false)) == Truth.ALWAYS) {
-                break;
-            }
-        }
-        return list;
+        return reachable;
     }
 
     /** Returns the location for a path, if enough of the path is known. */
     Optional<Candidate> find(KnownText path) {
-        for (Candidate candidate : candidates) {
-            Truth truth = new AllOf(candidate.conditions()).onPath(path);
+        for (int at = index.next(path, 0); at != PrefixIndex.END; at = index.next(path, at + 1)) {
+            Truth truth = new AllOf(candidates.get(at).conditions()).onPath(path);
             if (truth != Truth.NEVER) {
-                return truth == Truth.ALWAYS ? Optional.of(candidate) : Optional.empty();
+                return truth == Truth.ALWAYS ? Optional.of(candidates.get(at)) : Optional.empty();
             }
         }
         return Optional.empty();
@@ -128,13 +140,14 @@ final class LocationOrder {
         List<Location> regexes =
                 locations.stream().filter(each -> each.selector().isRegex()).toList();
         List<RequestCondition> beforeRegex = new ArrayList<>(outer);
-        List<Location> open = new ArrayList<>(prefixes);
+        NavigableSet<String> open = new TreeSet<>();
+        prefixes.forEach(prefix -> open.add(prefix.text()));
         for (Location prefix : prefixes) {
             List<RequestCondition> longest = longest(prefix, open);
             if (isOutermost && prefix.skipsRegexes() && !regexes.isEmpty()) {
                 addAll(prefix.scope(), join(outer, longest), Role.HANDLER);
                 if (longest.size() == 1) {
-                    open.remove(prefix);
+                    open.remove(prefix.text());
                 }
             } else {
                 addFinalMatches(prefix.scope(), join(outer, longest), isOutermost && regexes.isEmpty());
@@ -163,7 +176,7 @@ final class LocationOrder {
                         join(outer, List.of(new PathIs(location.text()))), location.scope(), Role.HANDLER));
             }
         }
-        List<String> taken = new ArrayList<>();
+        Set<String> taken = new HashSet<>();
         locations.stream().filter(each -> !each.selector().isRegex()).forEach(each -> taken.add(each.text()));
         for (Location location : locations) {
             String text = location.text();
@@ -173,8 +186,7 @@ final class LocationOrder {
                     && PASSES.stream()
                             .anyMatch(pass -> !location.scope().own(pass).isEmpty())) {
                 String bare = text.substring(0, text.length() - 1);
-                if (!taken.contains(bare)) {
-                    taken.add(bare);
+                if (taken.add(bare)) {
                     candidates.add(new Candidate(
                             join(outer, List.of(new PathIs(bare))), location.scope(), Role.SLASH_REDIRECT));
                 }
@@ -195,12 +207,10 @@ final class LocationOrder {
     }
 
     /** Returns the conditions under which a prefix is the longest one that matches. */
-    private static List<RequestCondition> longest(Location prefix, List<Location> prefixes) {
+    private static List<RequestCondition> longest(Location prefix, NavigableSet<String> prefixes) {
         List<RequestCondition> conditions = new ArrayList<>(List.of(new PathStartsWith(prefix.text())));
-        for (Location other : prefixes) {
-            if (other.text().length() > prefix.text().length() && other.text().startsWith(prefix.text())) {
-                conditions.add(new Unless(new PathStartsWith(other.text())));
-            }
+        for (String longer : prefixes.subSet(prefix.text(), false, prefix.text() + Character.MAX_VALUE, false)) {
+            conditions.add(new Unless(new PathStartsWith(longer)));
         }
         return conditions;
     }

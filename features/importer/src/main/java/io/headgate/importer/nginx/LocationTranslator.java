@@ -106,7 +106,7 @@ final class LocationTranslator {
                 Selector.of(outer.block().use())
                         .regex()
                         .filter(regex -> regex.whole().groups() > 0)
-                        .ifPresent(regex -> request.captureMatch(regex, request.uri));
+                        .ifPresent(regex -> request.captureMatch(outer.block(), regex, request.uri));
             }
         }
         return script();
@@ -151,8 +151,8 @@ final class LocationTranslator {
         }
         request.trail.add(test);
         OutputMap files = question.test().files(request, test);
-        files.put("found", adopt(test, "found", found, ifFound));
-        return OutputMap.of("files", files.put("fallback", adopt(test, "missing", missing, ifMissing)));
+        files.put("found", adopt("found", found, ifFound));
+        return OutputMap.of("files", files.put("fallback", adopt("missing", missing, ifMissing)));
     }
 
     private static SymbolicRequest assuming(SymbolicRequest before, FileCheck test, boolean result) {
@@ -177,7 +177,10 @@ final class LocationTranslator {
     /** Prefers an internal redirect. That must not repeat the server's script, which nginx runs only once. */
     private OutputMap search(NginxDirective rewrite) {
         KnownText path = request.known(request.uri);
-        if (server.scriptMightApply(path) || request.uri.equals(SymbolicRequest.PATH)) {
+        // A plain internal redirect would also lose the variables that the location has set.
+        if (server.scriptMightApply(path)
+                || request.uri.equals(SymbolicRequest.PATH)
+                || server.variables.passesOnVariables(request)) {
             Optional<Candidate> next = server.locations.find(path);
             if (next.isPresent()) {
                 request.moveTo(next.get().scope(), rewrite);
@@ -218,11 +221,15 @@ final class LocationTranslator {
             return filters.addTo(OutputMap.of("redirect", redirect(directive, status, result.text())));
         }
         OutputMap route = respond(status);
-        if (!result.text().isLiteral()) {
-            directive.entry().unsupported("The body of a response is fixed text. Its variables are left out.");
+        ValueTemplate body;
+        try {
+            body = request.bind(directive, result.text())
+                    .replace(name -> name.equals("path") ? Lookups.DECODED_PATH : ValueTemplate.variable(name));
+        } catch (UntranslatableException e) {
+            directive.entry().unsupported(e.advice() + " The variables of the body are left out.");
+            body = result.text().replace(_ -> ValueTemplate.EMPTY);
         }
-        String body = result.text().replace(_ -> ValueTemplate.EMPTY).text();
-        if (!body.isEmpty()) {
+        if (!body.equals(ValueTemplate.EMPTY)) {
             route.map("respond")
                     .put("body", body)
                     .put("content-type", new StaticContent(request).contentType(directive));
@@ -252,7 +259,7 @@ final class LocationTranslator {
                     .plus("://")
                     .plus(ValueTemplate.variable("authority"))
                     .plus(location);
-        } else if (!isPath && !location.toString().matches("(?s)(https?|\\$\\{scheme})://.+")) {
+        } else if (!isPath && !location.toString().matches("(?s)(https?|\\$\\{scheme})://.+|\\$\\{map\\..*")) {
             throw new UntranslatableException(directive, "Redirect to a path or to an http or https URL.");
         }
         return redirect.put("location", location);
@@ -265,12 +272,9 @@ final class LocationTranslator {
             return new ResponseFilters(request).addTo(respond(403));
         }
         NginxScope location = request.location();
-        for (NginxDirective directive : location.block().children()) {
-            if (OTHER_HANDLERS.matcher(directive.name()).matches()) {
-                throw new UntranslatableException(
-                        directive, "Headgate cannot generate this response. Use an endpoint.");
-            }
-        }
+        location.first(OTHER_HANDLERS).ifPresent(handler -> {
+            throw new UntranslatableException(handler, "Headgate cannot generate this response. Use an endpoint.");
+        });
         Optional<NginxDirective> pass = pass(request.scope).or(() -> pass(location));
         OutputMap route =
                 pass.isEmpty() ? new StaticContent(request).route() : new ProxyPass(request, pass.get()).route();
@@ -312,7 +316,7 @@ final class LocationTranslator {
         redirected.moveTo(location, directive);
         redirected.trail.add(location.block().use());
         var translator = new LocationTranslator(redirected);
-        return adopt(directive, name, redirected, translator.guarded(translator::script));
+        return adopt(name, redirected, translator.guarded(translator::script));
     }
 
     /** Returns the status or the target for the branch of an {@code if} in which the file is missing. */
@@ -325,8 +329,7 @@ final class LocationTranslator {
         SymbolicRequest redirected = redirected(missing.branch());
         redirected.trail.add(missing.test());
         var translator = new LocationTranslator(redirected);
-        return adopt(
-                missing.test(), "missing", redirected, translator.guarded(() -> translator.after(missing.outcome())));
+        return adopt("missing", redirected, translator.guarded(() -> translator.after(missing.outcome())));
     }
 
     /** Returns the target for a redirect of the client, which {@code error_page} may ask for. */
@@ -336,13 +339,12 @@ final class LocationTranslator {
         redirected.trail.add(errorPage);
         if (NginxAuthentication.isServicesLocation(request, errorPage.lastArg())) {
             // An error page keeps the Location of the rejection that it replaces.
-            return adopt(
-                    errorPage, "login-redirect", redirected, new ResponseFilters(redirected).addTo(respond(status)));
+            return adopt("login-redirect", redirected, new ResponseFilters(redirected).addTo(respond(status)));
         }
         var translator = new LocationTranslator(redirected);
         var result =
                 new RewriteScript.Outcome.Return(errorPage, status, request.expand(errorPage, errorPage.lastArg()));
-        return adopt(errorPage, "error-redirect", redirected, translator.guarded(() -> translator.returned(result)));
+        return adopt("error-redirect", redirected, translator.guarded(() -> translator.returned(result)));
     }
 
     private SymbolicRequest redirected(SymbolicRequest from) {
@@ -357,7 +359,7 @@ final class LocationTranslator {
     }
 
     /** Returns the target for a route that this one continues in: the route's name, or the target that it has. */
-    private Object adopt(NginxDirective directive, String name, SymbolicRequest redirected, OutputMap body) {
+    private Object adopt(String name, SymbolicRequest redirected, OutputMap body) {
         Object onward = body.get("internal-redirect");
         RequestCondition capturing = redirected.capturing;
         if (onward != null
@@ -365,7 +367,7 @@ final class LocationTranslator {
                 && !body.has("auth")
                 && (capturing == null || request.capturing == null || capturing.equals(request.capturing))) {
             if (capturing != null) {
-                request.captureFrom(directive, capturing);
+                request.capturing = capturing;
             }
             return onward;
         }

@@ -25,14 +25,21 @@ final class NginxAccess {
 
     /** @param network null for all clients */
     private record Rule(boolean allows, @Nullable CidrBlock network) {
-        boolean covers(Rule other) {
-            return network == null
-                    || (other.network != null
-                            && network.prefixLength() <= other.network.prefixLength()
-                            && network.contains(other.network.network()));
+        /** Whether a rule for this network, or for a larger one, is among the earlier ones. */
+        boolean isCovered(Set<@Nullable CidrBlock> earlier, Set<Integer> lengths) {
+            return earlier.contains(null)
+                    || (network != null
+                            && lengths.stream()
+                                    .filter(length -> length <= network.prefixLength())
+                                    .anyMatch(length -> earlier.contains(NginxValues.network(
+                                            network.network().getHostAddress() + "/" + length))));
         }
     }
 
+    /** The {@code allow} and {@code deny} rules of a block in order, without those that earlier ones cover. */
+    private record Rules(List<Rule> valid, List<NginxDirective> malformed, OutputMap filter) {}
+
+    private final Map<NginxDirective, Rules> rulesByBlock = new HashMap<>();
     private final Map<NginxDirective, List<NginxDirective>> unknown = new HashMap<>();
 
     private final Set<NginxDirective> otherClients = new HashSet<>();
@@ -67,7 +74,11 @@ final class NginxAccess {
         if (scope.isOn("auth_jwt")) {
             deny(request, scope.find("auth_jwt").orElseThrow(), "Write a jwt authenticator.");
         }
-        List<Rule> rules = rules(request);
+        Rules declared = scope.declaring("allow", "deny")
+                .map(its -> rulesByBlock.computeIfAbsent(its.block(), _ -> rules(its.own("allow", "deny"))))
+                .orElseGet(() -> rules(List.of()));
+        declared.malformed().forEach(rule -> deny(request, rule, "Write an IP address, a network or all."));
+        List<Rule> rules = declared.valid();
         List<String> authenticators = new NginxAuthentication(request).authenticators();
         if (needsOnlyOne && !authenticators.isEmpty()) {
             return anyOf(request, rules, authenticators);
@@ -77,7 +88,7 @@ final class NginxAccess {
             requireSameClient(request);
         }
         var keys = new OutputMap();
-        keys.map("access").putAll(filter(rules));
+        keys.map("access").putAll(declared.filter());
         authenticators.reversed().forEach(name -> OutputConfig.requireFirst(keys, name));
         return keys;
     }
@@ -107,20 +118,26 @@ final class NginxAccess {
         return OutputMap.of("auth", any.size() == 1 ? any.getFirst() : OutputMap.of("any", any));
     }
 
-    /** Returns the {@code allow} and {@code deny} rules in order, without those that earlier ones cover. */
-    private static List<Rule> rules(SymbolicRequest request) {
-        NginxScope scope = request.scope;
+    private static Rules rules(List<NginxDirective> directives) {
         List<Rule> rules = new ArrayList<>();
-        for (NginxDirective directive : scope.declaring("allow", "deny")
-                .map(its -> its.block().children())
-                .orElse(List.of())) {
-            if (directive.name().equals("allow") || directive.name().equals("deny")) {
-                rule(request, directive)
-                        .filter(rule -> rules.stream().noneMatch(earlier -> earlier.covers(rule)))
-                        .ifPresent(rules::add);
+        List<NginxDirective> malformed = new ArrayList<>();
+        Set<@Nullable CidrBlock> networks = new HashSet<>();
+        Set<Integer> lengths = new HashSet<>();
+        for (NginxDirective directive : directives) {
+            String text = directive.use().arg(0);
+            try {
+                CidrBlock network = text.equals(ALL) ? null : NginxValues.network(text);
+                var rule = new Rule(directive.name().equals("allow"), network);
+                if (!rule.isCovered(networks, lengths)) {
+                    rules.add(rule);
+                    networks.add(network);
+                    lengths.add(network == null ? 0 : network.prefixLength());
+                }
+            } catch (IllegalArgumentException _) {
+                malformed.add(directive);
             }
         }
-        return rules;
+        return new Rules(rules, malformed, filter(rules));
     }
 
     /** Records that Headgate finds another address for the client than a {@code set_real_ip_from} gives nginx. */
@@ -154,17 +171,6 @@ final class NginxAccess {
             filter.add("allow", ALL);
         }
         return deniesOthers && !hasAllowList ? denyAll() : filter;
-    }
-
-    private static Optional<Rule> rule(SymbolicRequest request, NginxDirective directive) {
-        String text = directive.use().arg(0);
-        try {
-            return Optional.of(
-                    new Rule(directive.name().equals("allow"), text.equals(ALL) ? null : NginxValues.network(text)));
-        } catch (IllegalArgumentException _) {
-            deny(request, directive, "Write an IP address, a network or all.");
-            return Optional.empty();
-        }
     }
 
     static void deny(SymbolicRequest request, NginxDirective directive, String advice) {

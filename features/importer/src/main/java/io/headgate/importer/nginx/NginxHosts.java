@@ -2,7 +2,6 @@ package io.headgate.importer.nginx;
 
 import io.headgate.configuration.model.HostTlsConfig;
 import io.headgate.configuration.yaml.TextRule;
-import io.headgate.importer.match.RequestCondition;
 import io.headgate.importer.nginx.NginxListeners.NginxListener;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
@@ -96,7 +95,12 @@ final class NginxHosts {
             host(likeDefaults, new Host(defaults, /* issuer= */ null, /* redirect= */ null));
         }
         listeners.values().forEach(listener -> requireCertificate(listener, hosts.keySet()));
-        servers.forEach(this::reportIfUnreachable);
+        Set<NginxScope> reachable = new HashSet<>();
+        listeners.values().forEach(listener -> reachable.addAll(listener.servers()));
+        servers.stream()
+                .filter(server -> !reachable.contains(server))
+                .forEach(server ->
+                        server.block().entry().unsupported("None of its listen directives could be translated."));
     }
 
     private NginxListener listener(String name) {
@@ -147,12 +151,6 @@ final class NginxHosts {
                     .entry()
                     .differs("The source names no usable certificate. Replace the placeholder server.pem.");
             settings(listener).add("certificates", OutputMap.of("cert", translation.file("server.pem")));
-        }
-    }
-
-    private void reportIfUnreachable(NginxScope server) {
-        if (listeners.values().stream().noneMatch(listener -> listener.servers().contains(server))) {
-            server.block().entry().unsupported("None of its listen directives could be translated.");
         }
     }
 
@@ -270,10 +268,10 @@ final class NginxHosts {
                     String regex = pattern.startsWith("~")
                             ? pattern.substring(1)
                             : "^" + WholeRegex.quote(pattern.substring(0, pattern.length() - 1));
-                    RequestCondition host = TextConditions.host(translation, directive, regex);
+                    translation.regex(directive, regex, /* ignoreCase= */ true);
                     server.block().use();
                     new ServerTranslator(translation, server, List.of(ANY), its, clientAuth, routes)
-                            .translate(List.of(host));
+                            .translate(directive, regex);
                 } catch (UntranslatableException e) {
                     e.report();
                 }

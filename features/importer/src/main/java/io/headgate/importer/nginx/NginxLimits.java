@@ -5,6 +5,7 @@ import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.nginx.syntax.NginxValues;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
+import io.headgate.importer.output.ValueTemplate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,8 +20,6 @@ import java.util.stream.Stream;
 final class NginxLimits {
     private static final Pattern RATE = Pattern.compile("([1-9][0-9]{0,8})r/([sm])");
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{?(\\w+)}?");
-    private static final String KEY_ADVICE =
-            "Write a limit whose key is the client, the host, the user, a header, a cookie or a query parameter.";
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
     private static final String SERVER_NAME = "$server_name";
@@ -81,7 +80,12 @@ final class NginxLimits {
                         .orElseThrow(
                                 () -> new UntranslatableException(use, "Import the file that defines the zone too."));
                 OutputMap limit = isRate ? rate(use, zone) : concurrency(use);
-                addKey(limit, zone, keyParts(use, zone, request));
+                if (variables(zone).stream().allMatch(variable -> isKeyPart(variable, request))) {
+                    addKey(limit, zone, keyParts(use, zone, request));
+                } else if (!addMapKey(limit, name, use, zone, request)) {
+                    use.use();
+                    return;
+                }
                 addRejection(limit, use, scope);
                 use.use();
                 Map<OutputMap, String> limits = names.computeIfAbsent(counters(zone, request), _ -> new HashMap<>());
@@ -127,12 +131,7 @@ final class NginxLimits {
      * inherit the limit too, only they get it, so that a request for a script does not count twice.
      */
     private static boolean isLeftToEndpointRoute(NginxDirective use, SymbolicRequest request) {
-        boolean isLeft = !request.location().block().children().contains(use)
-                && request.server
-                        .scope
-                        .block()
-                        .descendants()
-                        .anyMatch(it -> it.name().endsWith("_pass"));
+        boolean isLeft = !request.location().block().children().contains(use) && request.server.hasEndpoints();
         use.entry()
                 .differs((isLeft
                                 ? "Files in a location that may redirect internally are not limited."
@@ -168,6 +167,26 @@ final class NginxLimits {
         return OutputMap.of("concurrency", NginxValues.number(use, use.arg(1)));
     }
 
+    private static boolean isKeyPart(String variable, SymbolicRequest request) {
+        return variable.startsWith("$arg_")
+                || key(variable).isPresent()
+                || (variable.equals("$remote_user") && request.identity.containsKey(PathCaptures.unknown(variable)));
+    }
+
+    /** Makes a map supply the whole key. Returns false if the key is empty, and so exempt, for all these requests. */
+    private static boolean addMapKey(
+            OutputMap limit, String name, NginxDirective use, NginxDirective zone, SymbolicRequest request) {
+        Lookups lookups = request.server.translation.lookups;
+        ValueTemplate key = request.expand(zone, zone.arg(0));
+        if (key.isLiteral()) {
+            addKey(limit, zone, List.of());
+            return !key.text().isEmpty();
+        }
+        String map = TextConditions.variable(lookups.declared(use, lookups.whole(zone, name, key), request.identity));
+        limit.put("key", "map:" + map.substring("map.".length())).put("missing", "skip");
+        return true;
+    }
+
     /** Returns a part for each variable in a zone's key that a request can change. Other text only separates them. */
     private static List<String> keyParts(NginxDirective use, NginxDirective zone, SymbolicRequest request) {
         List<String> parts = new ArrayList<>();
@@ -179,7 +198,7 @@ final class NginxLimits {
                 use.entry().differs("Headgate decodes the parameter, and counts each value if it is repeated.");
                 parts.add("query:" + variable.substring("$arg_".length()));
             } else if (!variable.equals(SERVER_NAME)) {
-                parts.add(key(variable).orElseThrow(() -> new UntranslatableException(use, KEY_ADVICE)));
+                parts.add(key(variable).orElseThrow());
             }
         }
         return parts.stream().distinct().toList();

@@ -8,11 +8,13 @@ import io.headgate.importer.source.OutsideLinks;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What the servers of one http or stream block share. Confined to one import. */
@@ -21,6 +23,8 @@ final class NginxTranslation {
     static final String IMPLIED = "implied";
 
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{?(\\w+)");
+
+    static final Pattern NAMED_GROUP = Pattern.compile("\\(\\?P?[<']([A-Za-z_]\\w*)");
 
     /** Directives whose arguments have no effect on the output. */
     private static final Pattern CACHING_OR_LOGGING =
@@ -31,10 +35,21 @@ final class NginxTranslation {
     final NginxPools pools;
     final NginxLimits limits;
     final NginxAccess access = new NginxAccess();
+    final PathCaptures captures = new PathCaptures();
+    final Lookups lookups;
+
+    /** The number of directives and rows of tables. */
+    final int size;
 
     private final Path prefix;
     private final Map<String, Optional<String>> outsideLinks = new HashMap<>();
     private final Map<String, NginxDirective> tables = new HashMap<>();
+    private final Map<String, NginxDirective> tablesByGroup = new HashMap<>();
+    private final Map<String, NginxDirective> splits = new HashMap<>();
+    private final Set<NginxDirective> volatileTables = new HashSet<>();
+    private final Map<List<Object>, MapBlock> blocks = new HashMap<>();
+    private final Map<NginxDirective, UntranslatableException> failures = new HashMap<>();
+    private final Map<NginxDirective, ScriptIndex> scripts = new HashMap<>();
     private final Set<String> readVariables = new HashSet<>(Set.of("$args", "$limit_rate"));
     private final Map<String, Optional<SearchRegex>> regexes = new HashMap<>();
 
@@ -45,8 +60,19 @@ final class NginxTranslation {
         this.prefix = prefix;
         pools = new NginxPools(output, top, this::file);
         limits = new NginxLimits(output, top);
+        lookups = new Lookups(this, output);
+        size = (int) top.block().descendants().count();
+        top.own("split_clients").forEach(split -> splits.put(variableOf(split), split));
+        for (NginxDirective map : top.own("map")) {
+            map.children().stream()
+                    .flatMap(row -> NAMED_GROUP.matcher(row.name()).results())
+                    .forEach(group -> tablesByGroup.putIfAbsent(group.group(1).toLowerCase(Locale.ROOT), map));
+            if (!map.children("volatile").isEmpty()) {
+                volatileTables.add(map);
+            }
+        }
         Stream.concat(top.own("map").stream(), top.own("geo").stream())
-                .forEach(table -> tables.put(table.lastArg().replace("$", "").toLowerCase(Locale.ROOT), table));
+                .forEach(table -> tables.put(variableOf(table), table));
         top.block()
                 .descendants()
                 .filter(directive ->
@@ -55,6 +81,10 @@ final class NginxTranslation {
                         directive.args().stream().skip(directive.name().equals("set") ? 1 : 0))
                 .flatMap(argument -> VARIABLE.matcher(argument).results())
                 .forEach(variable -> readVariables.add("$" + variable.group(1).toLowerCase(Locale.ROOT)));
+    }
+
+    private static String variableOf(NginxDirective table) {
+        return table.lastArg().replace("$", "").toLowerCase(Locale.ROOT);
     }
 
     /** Whether the value of a variable, given with its dollar sign, may have an effect on the output. */
@@ -82,14 +112,71 @@ final class NginxTranslation {
         return Optional.ofNullable(tables.get(variable));
     }
 
+    /** Returns the map in which an expression has a group of this name. */
+    Optional<NginxDirective> tableWithGroup(String name) {
+        return Optional.ofNullable(tablesByGroup.get(name));
+    }
+
+    /** Returns the {@code split_clients} block that defines a variable. */
+    Optional<NginxDirective> split(String variable) {
+        return Optional.ofNullable(splits.get(variable));
+    }
+
+    /** Returns the variables that the map of a variable reads, apart from its groups. */
+    Set<String> inputs(String variable) {
+        NginxDirective table = tables.get(variable);
+        try {
+            MapBlock block = table == null ? null : read(table, "");
+            return block == null
+                    ? Set.of()
+                    : Stream.concat(
+                                    Stream.of(block.key()),
+                                    block.variables().stream().map(name -> "$" + name))
+                            .flatMap(NginxVariables::names)
+                            .collect(Collectors.toSet());
+        } catch (UntranslatableException _) {
+            return Set.of();
+        }
+    }
+
+    boolean isVolatile(NginxDirective table) {
+        return volatileTables.contains(table);
+    }
+
+    /**
+     * Returns the rows of a map or geo block.
+     *
+     * @param group the name of the group whose text replaces the values, or the empty string
+     */
+    MapBlock read(NginxDirective table, String group) {
+        if (failures.containsKey(table)) {
+            throw failures.get(table);
+        }
+        try {
+            MapBlock block = blocks.computeIfAbsent(List.of(table), _ -> MapBlock.of(this, table));
+            return group.isEmpty() ? block : blocks.computeIfAbsent(List.of(table, group), _ -> block.group(group));
+        } catch (UntranslatableException e) {
+            failures.put(table, e);
+            throw e;
+        }
+    }
+
+    ScriptIndex script(NginxDirective block) {
+        return scripts.computeIfAbsent(block, _ -> new ScriptIndex(this, block));
+    }
+
+    /** Compiles a regular expression, unless Headgate cannot match it. */
+    Optional<SearchRegex> regex(String source, boolean ignoreCase) {
+        return regexes.computeIfAbsent(ignoreCase + source, _ -> SearchRegex.of(source, ignoreCase));
+    }
+
     /** Compiles a regular expression of a directive. */
     SearchRegex regex(NginxDirective directive, String source, boolean ignoreCase) {
-        return regexes.computeIfAbsent(ignoreCase + source, _ -> SearchRegex.of(source, ignoreCase))
-                .orElseThrow(() -> unmatchable(directive));
+        return regex(source, ignoreCase).orElseThrow(() -> unmatchable(directive));
     }
 
     static UntranslatableException unmatchable(NginxDirective directive) {
         return new UntranslatableException(
-                directive, "Write the regular expression in Java's syntax, with at most 512 characters.");
+                directive, "Write the regular expression in Java's syntax, with at most 4096 characters.");
     }
 }

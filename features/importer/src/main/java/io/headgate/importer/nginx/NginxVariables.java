@@ -1,24 +1,27 @@
 package io.headgate.importer.nginx;
 
-import io.headgate.configuration.model.CidrBlock;
 import io.headgate.configuration.yaml.TextRule;
-import io.headgate.importer.match.RequestCondition.ClientIn;
+import io.headgate.importer.nginx.LookupTable.Row;
+import io.headgate.importer.nginx.Lookups.Kind;
+import io.headgate.importer.nginx.Lookups.Lookup;
 import io.headgate.importer.nginx.syntax.NginxDirective;
-import io.headgate.importer.nginx.syntax.NginxValues;
 import io.headgate.importer.output.ValueTemplate;
-import java.util.ArrayList;
-import java.util.Comparator;
+import io.headgate.importer.output.WholeRegex;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Expands nginx's variables in the arguments of one directive, for one request. */
+/** Expands nginx's variables in the arguments of one directive, for one request or outside any location. */
 final class NginxVariables {
     /** Placeholders that {@link CgiPass} replaces. */
     static final ValueTemplate SCRIPT_NAME = PathCaptures.unknown("$fastcgi_script_name here");
@@ -30,6 +33,13 @@ final class NginxVariables {
 
     /** Ends maps that refer to one another in a circle. */
     private static final int MAX_DEPTH = 16;
+
+    private static final Pattern NEED_FIXED_TEXT = Pattern.compile(
+            "\\w+_pass|root|alias|try_files|index|error_page|auth_basic\\w*|proxy_(redirect|cookie_\\w+)");
+
+    private static final Set<String> SCRIPT = Set.of("if", "set", "rewrite", "return");
+    private static final Set<String> SEE_RESPONSE = Set.of("add_header", "more_set_headers", "expires");
+    private static final Set<String> BUILD_URLS = Set.of("return", "rewrite", "error_page", "proxy_redirect");
 
     private static final Map<String, String> EQUIVALENTS = Map.ofEntries(
             Map.entry("remote_addr", "client"),
@@ -47,31 +57,88 @@ final class NginxVariables {
             Map.entry("request_uri", "uri"),
             Map.entry("request_id", "request-id"),
             Map.entry("msec", "time"),
+            Map.entry("content_length", "header.content-length"),
             Map.entry("content_type", "header.content-type"));
 
-    private final SymbolicRequest request;
+    private final NginxTranslation translation;
+    private final Lookups lookups;
+    private final @Nullable SymbolicRequest request;
     private final NginxDirective directive;
-    private final int depth;
+    private final Map<String, ValueTemplate> own;
 
-    NginxVariables(SymbolicRequest request, NginxDirective directive) {
-        this(request, directive, 0);
-    }
+    /** The maps that this expansion has used. Maps that share others would otherwise take exponential time. */
+    private final Map<String, ValueTemplate> lookedUp = new HashMap<>();
 
-    private NginxVariables(SymbolicRequest request, NginxDirective directive, int depth) {
+    private int depth;
+
+    private NginxVariables(
+            NginxTranslation translation,
+            @Nullable SymbolicRequest request,
+            NginxDirective directive,
+            Map<String, ValueTemplate> own) {
+        this.translation = translation;
         this.request = request;
         this.directive = directive;
-        this.depth = depth;
+        this.own = own;
+        lookups = translation.lookups;
     }
 
-    /** Returns the text as a template. A variable without an equivalent becomes {@link PathCaptures#unknown}. */
-    ValueTemplate expand(String text) {
+    /**
+     * Returns a text as a template. A variable without an equivalent becomes {@link PathCaptures#unknown}, and a map a
+     * placeholder of {@link Lookups}, unless the directive needs fixed text.
+     *
+     * @param depth how many variables are being expanded
+     */
+    static ValueTemplate expand(SymbolicRequest request, NginxDirective directive, String text, int depth) {
+        var variables = new NginxVariables(request.server.translation, request, directive, Map.of());
+        variables.depth = depth;
+        ValueTemplate value = variables.expand(text);
+        return needsFixedText(directive) ? variables.lookups.fixed(request, directive, value) : value;
+    }
+
+    /**
+     * Returns a text that belongs to no location, such as a log format, in Headgate's variables, and declares the maps
+     * that it uses. A variable without an equivalent, or a map with one, becomes {@link PathCaptures#unknown}.
+     *
+     * @param own further variables, or other values for the usual ones, by their names in lower case
+     */
+    static ValueTemplate outside(
+            NginxTranslation translation, NginxDirective directive, String text, Map<String, ValueTemplate> own) {
+        var variables = new NginxVariables(translation, null, directive, own);
+        return replace(text, name -> {
+            try {
+                return translation.lookups.declared(directive, variables.variable(name));
+            } catch (UntranslatableException _) {
+                return PathCaptures.unknown("$" + name);
+            }
+        });
+    }
+
+    /** Whether the translation of a directive depends on the text of its arguments, so a map cannot supply it later. */
+    static boolean needsFixedText(NginxDirective directive) {
+        return NEED_FIXED_TEXT.matcher(directive.name()).matches()
+                || (directive.name().equals("fastcgi_param") && directive.arg(0).equals("SCRIPT_FILENAME"));
+    }
+
+    /** Returns a text as a template, in which a function gives each variable its value. */
+    static ValueTemplate replace(String text, Function<String, ValueTemplate> value) {
         ValueTemplate result = ValueTemplate.EMPTY;
         int at = 0;
         for (Matcher variable = VARIABLE.matcher(text); variable.find(); at = variable.end()) {
             String name = Objects.requireNonNullElse(variable.group(1), variable.group(2));
-            result = result.plus(text.substring(at, variable.start())).plus(variable(name));
+            result = result.plus(text.substring(at, variable.start())).plus(value.apply(name));
         }
-        result = result.plus(text.substring(at));
+        return result.plus(text.substring(at));
+    }
+
+    /** Returns the names of the variables in a text, in lower case. */
+    static Stream<String> names(String text) {
+        return replace(text, name -> ValueTemplate.variable(name.toLowerCase(Locale.ROOT)))
+                .variables();
+    }
+
+    private ValueTemplate expand(String text) {
+        ValueTemplate result = replace(text, this::variable);
         if (result.toString().length() > TextRule.ANY.maxLength() / 16) {
             throw directive.invalid("the value is too long after its variables are expanded");
         }
@@ -80,175 +147,197 @@ final class NginxVariables {
 
     private ValueTemplate variable(String written) {
         String name = written.toLowerCase(Locale.ROOT);
-        ValueTemplate assigned = request.variables.get(name);
+        ValueTemplate assigned = (request == null ? own : request.variables).get(name);
         if (assigned != null) {
             return assigned;
         }
-        Optional<NginxDirective> table = request.server.translation.table(name);
+        Optional<NginxDirective> table = translation.table(name);
         if (table.isPresent()) {
-            return lookUp(table.get(), name);
-        }
-        if (EQUIVALENTS.containsKey(name)) {
+            return lookUp(table.get(), name, /* isGroup= */ false);
+        } else if (EQUIVALENTS.containsKey(name)) {
             return ValueTemplate.variable(EQUIVALENTS.get(name));
+        } else if (name.startsWith("http_")) {
+            return ValueTemplate.variable("header." + headerName(name, "http_"));
+        } else if (name.startsWith("cookie_")) {
+            return ValueTemplate.variable("cookie." + written.substring("cookie_".length()));
+        } else if (name.matches("status|(sent|upstream)_http_.+")) {
+            return ofResponse(name);
+        }
+        ValueTemplate args = request == null ? SymbolicRequest.QUERY : request.args;
+        if (name.startsWith("arg_")) {
+            String parameter = written.substring("arg_".length());
+            return args.equals(SymbolicRequest.QUERY)
+                    ? ValueTemplate.variable("query." + parameter)
+                    : lookups.argument(directive, args, parameter);
         }
         return switch (name) {
-            case "uri", "document_uri" -> request.uri;
-            case "args", "query_string" -> request.args;
-            case "is_args$args", "is_args$query_string" -> RequestTarget.withMark(request.args);
-            case "https" -> ValueTemplate.literal(request.branches.holds(request.server.onListeners(true)) ? "on" : "");
-            case "is_args" -> ValueTemplate.literal(hasArgs() ? "?" : "");
+            case "uri", "document_uri" -> request == null ? Lookups.DECODED_PATH : request.uri;
+            case "args", "query_string" -> args;
+            case "is_args$args", "is_args$query_string" -> RequestTarget.withMark(args);
             case "request" -> expand("$request_method $request_uri $server_protocol");
-            case "invalid_referer" -> ValueTemplate.literal(ValidReferers.accept(request) ? "" : "1");
-            case "ssl_protocol" ->
-                request.branches.holds(request.server.onListeners(true))
-                        ? ValueTemplate.literal("TLSv").plus(PathCaptures.unknown("$ssl_protocol"))
-                        : ValueTemplate.EMPTY;
+            case "binary_remote_addr" ->
+                directive.name().startsWith("limit_")
+                        ? ValueTemplate.variable("client")
+                        : PathCaptures.unknown("$" + name);
             case "ssl_early_data" -> ValueTemplate.EMPTY;
-            case "server_name" -> request.server.primaryName();
-            case "document_root", "realpath_root" ->
-                deeper(() -> DocumentRoot.of(request, depth + 1).directory());
-            case "request_filename" ->
-                deeper(() -> DocumentRoot.of(request, depth + 1).fileName(request.uri));
-            case "fastcgi_script_name" -> SCRIPT_NAME;
-            case "fastcgi_path_info" -> PATH_INFO;
-            default -> other(name, written);
+            case "upstream_cache_status" -> {
+                directive.entry().differs("Headgate has no response cache, so $upstream_cache_status is empty.");
+                yield ValueTemplate.EMPTY;
+            }
+            default -> request == null ? outsideLocation(name) : inLocation(request, name);
         };
     }
 
-    private boolean hasArgs() {
-        return !new IfConditions(request, directive).isEqual(request.args, "", /* ignoreCase= */ false);
+    private static String headerName(String variable, String prefix) {
+        return variable.substring(variable.indexOf(prefix) + prefix.length()).replace('_', '-');
     }
 
-    /** Expands a text that the value of a variable depends on. */
-    static ValueTemplate expand(SymbolicRequest request, NginxDirective directive, String text, int depth) {
-        return new NginxVariables(request, directive, depth).expand(text);
+    private ValueTemplate outsideLocation(String name) {
+        return switch (name) {
+            case "https" ->
+                lookups.choice(directive, name, ValueTemplate.variable("scheme"), "https", "on", ValueTemplate.EMPTY);
+            case "is_args" ->
+                lookups.choice(directive, name, SymbolicRequest.QUERY, "", "", ValueTemplate.literal("?"));
+            default -> groupOfMap(name);
+        };
+    }
+
+    private ValueTemplate inLocation(SymbolicRequest request, String name) {
+        return switch (name) {
+            case "https" -> ValueTemplate.literal(isTls(request) ? "on" : "");
+            case "is_args" ->
+                ValueTemplate.literal(new IfConditions(request, directive).isEqual(request.args, "") ? "" : "?");
+            case "invalid_referer" -> ValueTemplate.literal(ValidReferers.accept(request) ? "" : "1");
+            case "ssl_protocol" ->
+                isTls(request)
+                        ? ValueTemplate.literal("TLSv").plus(PathCaptures.unknown("$ssl_protocol"))
+                        : ValueTemplate.EMPTY;
+            case "server_name" -> serverName(request);
+            case "document_root", "realpath_root" ->
+                deeper(() -> DocumentRoot.of(request, depth).directory());
+            case "request_filename" ->
+                deeper(() -> DocumentRoot.of(request, depth).fileName(request.uri));
+            case "fastcgi_script_name" -> SCRIPT_NAME;
+            case "fastcgi_path_info" -> PATH_INFO;
+            default -> {
+                if (name.startsWith("ssl_client_")) {
+                    yield NginxClientAuth.variable(request, name);
+                }
+                yield LookupTable.isGroup(name) || request.server.variables.isUnsetAt(request.location(), name)
+                        ? ValueTemplate.EMPTY
+                        : groupOfMap(name);
+            }
+        };
+    }
+
+    private static boolean isTls(SymbolicRequest request) {
+        return request.branches.holds(request.server.onListeners(true));
+    }
+
+    /** nginx puts a wildcard or an expression into a URL as it is, where no client could follow it. */
+    private ValueTemplate serverName(SymbolicRequest request) {
+        ValueTemplate name = request.server.primaryName();
+        boolean needsHost = BUILD_URLS.contains(directive.name())
+                || (directive.name().endsWith("_set_header") && directive.arg(0).equalsIgnoreCase("host"));
+        if (needsHost && !TextRule.HOST.accepts(name.text())) {
+            directive.entry().differs("$server_name is not a host name here, so Headgate uses the requested host.");
+            return ValueTemplate.variable("host");
+        }
+        return name;
+    }
+
+    private ValueTemplate ofResponse(String name) {
+        if (request != null && !SEE_RESPONSE.contains(directive.name())) {
+            return PathCaptures.unknown("$" + name + " here");
+        } else if (name.equals("status")) {
+            return ValueTemplate.variable("status");
+        }
+        String header = headerName(name, "_http_");
+        ValueTemplate value = ValueTemplate.variable("response-header." + header);
+        if (request == null) {
+            return value;
+        }
+        Optional<NginxDirective> pass =
+                LocationTranslator.pass(request.scope).or(() -> LocationTranslator.pass(request.location()));
+        if (name.startsWith("upstream_")) {
+            return pass.isEmpty() ? ValueTemplate.EMPTY : value;
+        }
+        boolean isEdited = Stream.concat(
+                        request.scope.all("add_header").stream().takeWhile(each -> !each.equals(directive)),
+                        pass.stream().flatMap(it -> request.scope.all(ProxyPass.module(it) + "_hide_header").stream()))
+                .anyMatch(each -> each.arg(0).equalsIgnoreCase(header));
+        if (isEdited && !directive.name().equals("expires")) {
+            directive.entry().differs("Headgate takes $" + name + " from before the changes to that header.");
+        }
+        Optional<String> charset =
+                header.equals("content-type") && pass.isEmpty() ? StaticContent.charset(request) : Optional.empty();
+        return charset.isEmpty() ? value : withoutCharset(value, charset.get());
+    }
+
+    /** nginx adds its {@code charset} to the type after it has evaluated the other headers. */
+    private ValueTemplate withoutCharset(ValueTemplate type, String charset) {
+        var row = Row.of(
+                translation.regex(directive, "^([^;]*); charset=" + WholeRegex.quote(charset) + "$", true),
+                ValueTemplate.variable("1"));
+        LookupTable table = LookupTable.inOrder(List.of(row), Lookups.parameter("type"));
+        return lookups.of(directive, new Lookup(Kind.PART, "media-type", type, table, Map.of("type", type)));
     }
 
     private ValueTemplate deeper(Supplier<ValueTemplate> value) {
         if (depth == MAX_DEPTH) {
             throw directive.invalid("a variable depends on itself");
         }
-        return value.get();
-    }
-
-    private ValueTemplate other(String name, String written) {
-        if (name.startsWith("ssl_client_")) {
-            return NginxClientAuth.variable(request, name);
-        } else if (name.startsWith("http_")) {
-            return ValueTemplate.variable(
-                    "header." + name.substring("http_".length()).replace('_', '-'));
-        } else if (name.startsWith("arg_") && request.args.equals(SymbolicRequest.QUERY)) {
-            return ValueTemplate.variable("query." + written.substring("arg_".length()));
-        } else if (name.startsWith("cookie_")) {
-            return ValueTemplate.variable("cookie." + written.substring("cookie_".length()));
-        } else if (name.matches("[1-9]")) {
-            return ValueTemplate.EMPTY;
-        }
-        return request.server.isUnsetAt(request.location(), name)
-                ? ValueTemplate.EMPTY
-                : PathCaptures.unknown("$" + name);
-    }
-
-    private ValueTemplate lookUp(NginxDirective table, String name) {
+        depth++;
         try {
-            if (!table.children("include").isEmpty()) {
-                throw new UntranslatableException(table, "It includes a file that does not exist on this machine.");
-            }
-            Map<String, ValueTemplate> captures = new HashMap<>(request.variables);
-            captures.keySet().removeIf(variable -> !variable.matches("[1-9]"));
-            ValueTemplate value = deeper(() -> table.name().equals("geo") ? geo(table) : map(table));
-            table.use();
-            keep(captures, table);
-            return value;
-        } catch (UntranslatableException e) {
-            table.entry().unsupported(e.advice());
-            return PathCaptures.unknown("$" + name);
+            return value.get();
+        } finally {
+            depth--;
         }
     }
 
-    /** In nginx a map overwrites the captures of a location, which a route could not provide beside its own. */
-    private void keep(Map<String, ValueTemplate> captures, NginxDirective map) {
-        boolean usesCaptures = directive.args().stream().anyMatch(arg -> arg.matches("(?s).*\\$[1-9].*"));
-        if (usesCaptures && !request.variables.entrySet().containsAll(captures.entrySet())) {
-            directive.entry().differs("Its captures are not overwritten by those of " + map.lastArg() + ".");
-        }
-        request.variables.putAll(captures);
+    private ValueTemplate groupOfMap(String name) {
+        return translation
+                .tableWithGroup(name)
+                .map(table -> lookUp(table, name, /* isGroup= */ true))
+                .orElseGet(() -> PathCaptures.unknown("$" + name));
     }
 
-    /** nginx tries the strings, then names with wildcards, then the regular expressions in order, then the default. */
-    private ValueTemplate map(NginxDirective map) {
-        var inner = new NginxVariables(request, map, depth + 1);
-        ValueTemplate key = inner.expand(map.arg(0));
-        var conditions = new IfConditions(request, map);
-        boolean hasHostNames = !map.children("hostnames").isEmpty();
-        List<NginxDirective> rows = map.children().stream()
-                .filter(row -> !row.args().isEmpty() && !row.name().equals("default"))
-                .sorted(Comparator.comparingInt(row -> rank(row.name(), hasHostNames)))
-                .toList();
-        for (NginxDirective row : rows) {
-            String pattern = row.name();
-            if (hasHostNames && isWildcard(pattern)) {
-                pattern = "~*^" + NginxHosts.wildcardRegex(pattern) + "$";
+    private ValueTemplate lookUp(NginxDirective source, String name, boolean isGroup) {
+        ValueTemplate value = lookedUp.get(name);
+        if (value == null) {
+            try {
+                MapBlock block = translation.read(source, isGroup ? name : "");
+                value = deeper(() -> lookUp(source, name, block));
+                source.use();
+            } catch (UntranslatableException e) {
+                source.entry().unsupported(e.advice());
+                value = PathCaptures.unknown("$" + name);
             }
-            boolean ignoresCase = pattern.startsWith("~*");
-            if (pattern.startsWith("~")
-                    ? conditions.matches(key, pattern.substring(ignoresCase ? 2 : 1), ignoresCase)
-                    : conditions.isEqual(
-                            key, pattern.startsWith("\\") ? pattern.substring(1) : pattern, /* ignoreCase= */ true)) {
-                return inner.expand(row.arg(0));
-            }
+            lookedUp.put(name, value);
         }
-        List<NginxDirective> otherwise = map.children("default");
-        return otherwise.isEmpty()
-                ? ValueTemplate.EMPTY
-                : inner.expand(otherwise.getLast().arg(0));
+        // nginx evaluates a map once for a request, so a later rewrite does not change its value.
+        if (request != null && SCRIPT.contains(directive.name()) && !translation.isVolatile(source)) {
+            request.variables.put(name, value);
+        }
+        return value;
     }
 
-    private static boolean isWildcard(String pattern) {
-        return pattern.matches("\\*?\\..*|[^~].*\\.\\*");
-    }
-
-    /** Among wildcards, those at the start of a name come first, and then the longer ones. */
-    private static int rank(String pattern, boolean hasHostNames) {
-        if (hasHostNames && isWildcard(pattern)) {
-            return (pattern.endsWith("*") ? 2 : 1) * Short.MAX_VALUE
-                    - pattern.replace("*", "").length();
+    private ValueTemplate lookUp(NginxDirective source, String name, MapBlock block) {
+        // The binary form is not an address to geo.
+        ValueTemplate key =
+                block.key().equals("$binary_remote_addr") && source.name().equals("geo")
+                        ? PathCaptures.unknown(block.key())
+                        : expand(block.key());
+        Map<String, ValueTemplate> arguments = new HashMap<>();
+        block.variables().forEach(variable -> arguments.put(variable, variable(variable)));
+        var lookup = new Lookup(Kind.TABLE, name, key, block.table(), arguments);
+        if (request == null) {
+            return lookups.of(source, lookup);
         }
-        return pattern.startsWith("~") ? Integer.MAX_VALUE : 0;
-    }
-
-    /** The most specific network decides. */
-    private ValueTemplate geo(NginxDirective geo) {
-        record Row(CidrBlock network, String value) {}
-        List<Row> rows = new ArrayList<>();
-        String otherwise = "";
-        try {
-            for (NginxDirective row : geo.children()) {
-                if (row.name().equals("default")) {
-                    otherwise = row.arg(0);
-                } else {
-                    rows.add(new Row(NginxValues.network(row.name()), row.arg(0)));
-                }
-            }
-        } catch (IllegalArgumentException _) {
-            throw new UntranslatableException(geo, "List only networks and a default, or use match.client.");
+        if (block.table().hasPatterns()
+                && directive.args().stream().anyMatch(arg -> names(arg).anyMatch(LookupTable::isGroup))) {
+            directive.entry().differs("Its captures are not overwritten by those of " + source.lastArg() + ".");
         }
-        if (geo.args().size() > 1 && !geo.arg(0).equals("$remote_addr")) {
-            throw new UntranslatableException(geo, "Headgate matches networks only against the client's address.");
-        }
-        request.server.translation.access.requireSameClient(request);
-        rows.sort(Comparator.comparingInt(row -> -row.network().prefixLength()));
-        List<String> networks = new ArrayList<>();
-        for (int i = 0; i < rows.size(); i++) {
-            networks.add(rows.get(i).network().toString());
-            if (i + 1 == rows.size()
-                    || !rows.get(i + 1).value().equals(rows.get(i).value())) {
-                if (request.branches.holds(new ClientIn(List.copyOf(networks)))) {
-                    return ValueTemplate.literal(rows.get(i).value());
-                }
-                networks.clear();
-            }
-        }
-        return ValueTemplate.literal(otherwise);
+        return lookups.of(source, lookup, request.server);
     }
 }

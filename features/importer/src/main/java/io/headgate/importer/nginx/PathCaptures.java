@@ -3,22 +3,27 @@ package io.headgate.importer.nginx;
 import io.headgate.importer.match.RequestCondition;
 import io.headgate.importer.match.RequestCondition.PathMatches;
 import io.headgate.importer.match.RequestCondition.PathStartsWith;
+import io.headgate.importer.match.SearchRegex;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.output.ValueTemplate;
+import io.headgate.importer.output.WholeRegex;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Placeholders for the parts of the path that conditions capture. A script may test several conditions, but a route
  * provides the captures of only one. A placeholder therefore becomes {@code ${1}} or {@code ${rest}} only when a route
- * uses it. Confined to the translation of one server.
+ * uses it. Confined to one import.
  */
 final class PathCaptures {
     private static final String UNKNOWN = "!";
     private static final String REST = "rest";
     private static final int MAX_GROUP = 9;
+
+    record Group(SearchRegex regex, int number) {}
 
     private record Capture(RequestCondition condition, String variable) {}
 
@@ -32,12 +37,25 @@ final class PathCaptures {
 
     /** Fails if a template contains a value that Headgate does not have. */
     static void requireKnown(NginxDirective directive, ValueTemplate template) {
-        for (ValueTemplate.Part part : template.parts()) {
-            if (part instanceof ValueTemplate.Variable(var name) && name.startsWith(UNKNOWN)) {
-                throw new UntranslatableException(
-                        directive, "Headgate has no equivalent of " + name.substring(1) + ".");
-            }
+        template.variables().filter(PathCaptures::isUnknown).findFirst().ifPresent(name -> {
+            throw new UntranslatableException(directive, "Headgate has no equivalent of " + name.substring(1) + ".");
+        });
+    }
+
+    static boolean isUnknown(String variable) {
+        return variable.startsWith(UNKNOWN);
+    }
+
+    /** Returns the expression and the group that a placeholder stands for. */
+    Optional<Group> group(String placeholder) {
+        Capture capture = captures.get(placeholder);
+        if (capture != null && capture.condition() instanceof PathStartsWith(var prefix)) {
+            return SearchRegex.of("^" + WholeRegex.quote(prefix) + "(.*)", /* ignoreCase= */ false)
+                    .map(regex -> new Group(regex, 1));
         }
+        return capture != null && capture.condition() instanceof PathMatches(var regex)
+                ? Optional.of(new Group(regex, Integer.parseInt(capture.variable())))
+                : Optional.empty();
     }
 
     ValueTemplate group(PathMatches condition, int group) {
@@ -77,16 +95,17 @@ final class PathCaptures {
         return result;
     }
 
-    /** Replaces the placeholders with Headgate's variables, and passes on the condition that each one needs. */
-    ValueTemplate bind(NginxDirective directive, ValueTemplate template, Consumer<RequestCondition> needed) {
+    /**
+     * Replaces the placeholders with Headgate's variables.
+     *
+     * @param provides whether the route can provide the captures of a condition; if not, the placeholder stays
+     */
+    ValueTemplate bind(NginxDirective directive, ValueTemplate template, Predicate<RequestCondition> provides) {
         requireKnown(directive, template);
         return simplified(template).replace(name -> {
             Capture capture = captures.get(name);
-            if (capture == null) {
-                return ValueTemplate.variable(name);
-            }
-            needed.accept(capture.condition());
-            return ValueTemplate.variable(capture.variable());
+            return ValueTemplate.variable(
+                    capture != null && provides.test(capture.condition()) ? capture.variable() : name);
         });
     }
 }

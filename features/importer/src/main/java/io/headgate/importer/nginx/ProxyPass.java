@@ -12,10 +12,12 @@ import io.headgate.importer.output.Units;
 import io.headgate.importer.output.ValueTemplate;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -26,6 +28,9 @@ final class ProxyPass {
     private static final Duration TUNNEL_TIMEOUT = Duration.ofHours(1);
     private static final long MAX_AUTH_SECONDS = 300;
     private static final int MAX_RETRIES = 5;
+
+    /** The shares of {@code split_clients} are hundredths of a percent. */
+    private static final long SPLIT_TOTAL = 10_000;
 
     /**
      * The argument of a {@code *_pass} directive.
@@ -77,10 +82,49 @@ final class ProxyPass {
         if (tryFiles == null || module.equals("fastcgi")) {
             return forwarding();
         }
-        OutputMap test = new StaticContent(request).test(tryFiles);
+        List<String> names =
+                tryFiles.args().subList(0, Math.max(1, tryFiles.args().size() - 1));
+        if (names.stream().allMatch(name -> name.matches("\\$uri/?"))) {
+            return OutputMap.of(
+                    "files", new StaticContent(request).test(tryFiles).put("found", found()));
+        }
+        // nginx forwards the name that it finds, so each name needs a test and a route of its own.
+        Object next = StaticContent.fallback(request, tryFiles);
+        OutputMap test = new OutputMap();
+        for (String name : names.reversed()) {
+            if (!name.matches("[/$].*")) {
+                tryFiles.entry().differs("Headgate does not test " + name + ", which is not below the root.");
+                continue;
+            }
+            if (!test.isEmpty()) {
+                next = OutputMap.of("route", request.server.routes.name("missing", request.route(test)));
+            }
+            DocumentRoot root = DocumentRoot.of(request);
+            DocumentRoot.RootedPath file = root.split(root.tried(tryFiles, name));
+            ValueTemplate path = request.bindPath(tryFiles, file.path());
+            SymbolicRequest found = request.copy(request.branches);
+            found.uri = request.expand(tryFiles, name.replaceFirst("/$", ""));
+            OutputMap files = OutputMap.of("root", file.root())
+                    .add(
+                            "try",
+                            path.toString().matches("(?s)(/|\\$\\{path}).*")
+                                    ? path
+                                    : ValueTemplate.literal("/").plus(path))
+                    .put("found", new ProxyPass(found, pass).found())
+                    .put("fallback", next);
+            test = OutputMap.of("files", files);
+        }
+        if (test.isEmpty()) {
+            throw new UntranslatableException(tryFiles, "Start each name with a slash.");
+        }
+        return test;
+    }
+
+    /** Returns the target for a request whose file {@code try_files} has found. */
+    private OutputMap found() {
         request.server.translation.limits.addTo(forwarding(), request);
-        String name = request.server.routes.name("found", request.route(new ResponseFilters(request).addTo(route)));
-        return OutputMap.of("files", test.put("found", OutputMap.of("route", name)));
+        return OutputMap.of(
+                "route", request.server.routes.name("found", request.route(new ResponseFilters(request).addTo(route))));
     }
 
     /** Returns the settings of a forward authenticator that sends the same subrequest as {@code auth_request}. */
@@ -120,9 +164,19 @@ final class ProxyPass {
 
     private OutputMap forwarding() {
         replacedRequests();
+        OutputMap split = split();
+        if (pass.use().arg(0).contains("$")
+                && request.expand(pass, pass.arg(0)).toString().matches("(?i)(https?://)?")) {
+            // A map has no destination for the request.
+            return route.putAll(LocationTranslator.respond(500));
+        }
         Url url = url();
         NginxPools.Pool pool = pool(url);
         route.put("pool", pool.name());
+        if (!split.isEmpty()) {
+            // HostRoutes removes the pool, by which the other steps recognize a route that forwards.
+            route.put("split", split);
+        }
         if (module.equals("fastcgi")) {
             route.put("cgi", new CgiPass(request, pass).fastCgi(pool.isLocal()));
         } else {
@@ -150,6 +204,52 @@ final class ProxyPass {
         retries(pool);
         scope.all("mirror").forEach(mirror -> ResponseFilters.attempt(() -> mirror(mirror)));
         return route;
+    }
+
+    /**
+     * Returns the weights of the pools if {@code split_clients} selects the destination, and gives its variable the
+     * value of the largest share.
+     */
+    private OutputMap split() {
+        var weights = new OutputMap();
+        NginxTranslation translation = request.server.translation;
+        String variable = NginxVariables.names(pass.arg(0))
+                .filter(name -> translation.split(name).isPresent() && !request.variables.containsKey(name))
+                .findFirst()
+                .orElse(null);
+        if (variable == null) {
+            return weights;
+        }
+        NginxDirective split = translation.split(variable).orElseThrow();
+        Set<ValueTemplate> uris = new HashSet<>();
+        long rest = SPLIT_TOTAL;
+        long largest = 0;
+        for (NginxDirective row : split.children()) {
+            if (!row.name().matches("\\*|[0-9]{1,3}(\\.[0-9]{1,2})?%")) {
+                throw split.invalid(row.name() + " (expected: a percentage or *)");
+            }
+            long share = row.name().equals("*")
+                    ? rest
+                    : Math.min(rest, Math.round(Double.parseDouble(row.name().replace("%", "")) * 100));
+            rest -= share;
+            SymbolicRequest chosen = request.copy(request.branches);
+            chosen.variables.put(variable, ValueTemplate.literal(row.arg(0)));
+            Url url = new ProxyPass(chosen, pass).url();
+            uris.add(url.uri());
+            String pool = pool(url).name();
+            weights.put(pool, share + (weights.get(pool) instanceof Long earlier ? earlier : 0));
+            if (share > largest) {
+                largest = share;
+                request.variables.put(variable, ValueTemplate.literal(row.arg(0)));
+            }
+        }
+        if (rest > 0 || uris.size() != 1) {
+            throw new UntranslatableException(split, "Make it select only the upstream, and end it with *.");
+        }
+        split.entry()
+                .differs("Headgate selects a pool for each request, whatever its key. Add persistence to the route to"
+                        + " keep a client on one pool. In headers, all requests get the value of the largest share.");
+        return weights;
     }
 
     /**
@@ -193,13 +293,20 @@ final class ProxyPass {
                         && !text.isLiteral()
                         && parts.group(2).matches(".*[:.-]"))
                 || (parts.group(1) == null && module.equals("proxy"))
-                || (parts.group(3).isEmpty()
-                        && tail.toString().matches("\\$\\{(host|authority|header|query\\.|cookie).*"))) {
+                || (parts.group(3).isEmpty() && mayExtendHost(tail))) {
             throw new UntranslatableException(pass, "A pool has fixed endpoints. Write a route for each destination.");
         }
         String scheme = Objects.requireNonNullElse(parts.group(1), module).toLowerCase(Locale.ROOT);
         return new Url(
                 scheme, parts.group(2), ValueTemplate.literal(parts.group(3)).plus(tail));
+    }
+
+    /** Whether what follows the fixed start of a URL may be more of its host, and not its path. */
+    private boolean mayExtendHost(ValueTemplate tail) {
+        var first = new ValueTemplate(
+                tail.parts().subList(0, Math.min(1, tail.parts().size())));
+        return request.server.translation.lookups.variables(first).stream()
+                .anyMatch(name -> name.matches("(host|authority|header|query\\.|cookie).*"));
     }
 
     private NginxPools.Pool pool(Url url) {
@@ -227,10 +334,15 @@ final class ProxyPass {
         ValueTemplate query = request.args;
         boolean hasUri = !url.uri().equals(ValueTemplate.EMPTY);
         if (hasUri && pass.arg(0).contains("$")) {
-            if (pass.arg(0).matches(".*\\$([1-9]|uri\\b).*")) {
+            Lookups lookups = request.server.translation.lookups;
+            if (lookups.variables(url.uri()).stream().anyMatch(name -> name.matches("path|#.*"))) {
                 pass.entry().differs("Headgate keeps the percent-encoding of the path, which nginx decodes here.");
             }
             RequestTarget target = RequestTarget.of(url.uri());
+            if (target.query() == null && lookups.variables(target.path()).contains("uri")) {
+                // A capture of $request_uri may include the query.
+                target = lookups.split(pass, target.path());
+            }
             path = target.path();
             query = target.queryOr(request.uriHasQuery ? request.args : ValueTemplate.EMPTY);
         } else if (hasUri && !request.isRewrittenInPlace) {

@@ -2,6 +2,7 @@ package io.headgate.importer.nginx;
 
 import io.headgate.configuration.yaml.ReservedHeaders;
 import io.headgate.configuration.yaml.TextRule;
+import io.headgate.importer.nginx.DeferredIfs.HeaderCase;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.nginx.syntax.NginxValues;
@@ -9,6 +10,7 @@ import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.Units;
 import io.headgate.importer.output.ValueTemplate;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,6 +18,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Translates the directives that apply to every response of a block, whatever generates it. */
 final class ResponseFilters {
@@ -40,12 +43,13 @@ final class ResponseFilters {
     /** Adds the filters to a route that has its action, and returns it. */
     OutputMap addTo(OutputMap route) {
         if (!route.has("internal-redirect")) {
-            scope.all("add_header").forEach(header -> attempt(() -> addHeader(route, header)));
+            addHeaders(route);
             if (route.has("files") && scope.value("etag", "on").equals("off")) {
                 ProxyHeaders.remove(route.map("headers").map("response"), "etag");
             }
             moreHeaders(route);
             scope.use("expires").ifPresent(expires -> attempt(() -> expires(route, expires)));
+            redirectToIndex(route);
             if (!route.has("redirect")) {
                 compress(route);
             }
@@ -84,6 +88,57 @@ final class ResponseFilters {
         return value;
     }
 
+    /** Adds the headers that all cases share to the route, and a rule for the others of each case. */
+    private void addHeaders(OutputMap route) {
+        if (request.headerCases.isEmpty()) {
+            scope.all("add_header").forEach(header -> attempt(() -> addHeader(route, header)));
+            return;
+        }
+        Set<List<String>> shared = new HashSet<>(arguments(request.headerCases.getFirst()));
+        request.headerCases.forEach(each -> shared.retainAll(arguments(each)));
+        for (HeaderCase each : request.headerCases) {
+            var edited = new OutputMap();
+            for (NginxDirective header : each.scope().all("add_header")) {
+                OutputMap repeated = each.equals(request.headerCases.getLast()) ? route : new OutputMap();
+                attempt(() -> addHeader(shared.contains(header.args()) ? repeated : edited, header));
+            }
+            OutputMap edits = edited.map("headers");
+            List<?> further = edits.get("rules") instanceof List<?> rules ? rules : List.of();
+            Stream.concat(Stream.of(edits.remove("rules")), further.stream().map(OutputMap.class::cast))
+                    .filter(rule -> !rule.isEmpty())
+                    .forEach(rule -> route.map("headers")
+                            .add("rules", OutputMap.of("match", each.match()).putAll(rule.remove("match"))));
+        }
+    }
+
+    private static List<List<String>> arguments(HeaderCase headers) {
+        return headers.scope().all("add_header").stream()
+                .map(NginxDirective::args)
+                .toList();
+    }
+
+    /** nginx serves an index through an internal redirect, so a map of the path sees the name of the index. */
+    private void redirectToIndex(OutputMap route) {
+        boolean readsPath = Stream.concat(scope.all("add_header").stream(), scope.all("expires").stream())
+                .flatMap(directive -> directive.args().stream())
+                .flatMap(NginxVariables::names)
+                .anyMatch(request.server.variables::readsPath);
+        if (!readsPath || !route.has("files")) {
+            return;
+        } else if (route.get("files") instanceof String root) {
+            route.put("files", OutputMap.of("root", root));
+        }
+        OutputMap files = route.map("files");
+        if (!List.of().equals(files.get("index")) && !files.has("found")) {
+            files.put("index-redirect", true);
+        }
+        scope.own("try_files").stream()
+                .filter(tryFiles -> !tryFiles.args().subList(0, tryFiles.args().size() - 1).stream()
+                        .allMatch(name -> name.matches("\\$uri/?")))
+                .forEach(tryFiles ->
+                        tryFiles.entry().differs("In headers, $uri is the requested path, not that of the file."));
+    }
+
     private void addHeader(OutputMap route, NginxDirective header) {
         String name = headerName(header);
         if (ReservedHeaders.isManaged(name)) {
@@ -92,7 +147,8 @@ final class ResponseFilters {
         }
         ValueTemplate value = headerValue(request, header);
         header.use();
-        OutputMap edits = route.map("headers").map(header.args().size() > 2 ? "response" : "success");
+        String section = header.args().size() > 2 ? "response" : "success";
+        OutputMap edits = route.map("headers").map(section);
         if (name.equals("etag") || name.equals("last-modified")) {
             replace(edits, name, value);
             return;
@@ -118,7 +174,9 @@ final class ResponseFilters {
         } else if (earlier instanceof String text && !name.equals("set-cookie")) {
             added.put(name, ValueTemplate.literal(text + ", ").plus(value));
         } else {
-            header.entry().unsupported("A route adds one header of a name.");
+            OutputMap rule = OutputMap.of("match", OutputMap.of("path", "/"));
+            rule.map(section).map("add").put(name, value);
+            route.map("headers").add("rules", rule);
         }
     }
 
@@ -139,8 +197,7 @@ final class ResponseFilters {
     /** The directives of the headers-more module add up: those of the outer blocks apply first. */
     private void moreHeaders(OutputMap route) {
         scope.chain().reversed().stream()
-                .flatMap(outer -> outer.block().children().stream())
-                .filter(directive -> directive.name().matches("more_(set|clear)_headers"))
+                .flatMap(outer -> outer.own("more_set_headers", "more_clear_headers").stream())
                 .forEach(directive ->
                         attempt(() -> moreHeaders(route.map("headers").map("response"), directive)));
     }
@@ -161,21 +218,38 @@ final class ResponseFilters {
     }
 
     private void expires(OutputMap route, NginxDirective expires) {
-        ValueTemplate value = request.value(expires, expires.arg(0));
-        String text = value.text();
-        if (!value.isLiteral() || text.equals("modified") || text.startsWith("@")) {
-            throw new UntranslatableException(expires, "Set expires to a fixed time after the request.");
-        } else if (text.equals("max")) {
-            route.put("expires", "max");
-        } else if (text.equals("epoch") || text.startsWith("-")) {
-            route.put("expires", "no-cache");
-        } else if (!text.equals("off") && !text.isEmpty()) {
-            Duration time = NginxValues.time(expires, text.replaceFirst("^\\+", ""));
-            route.put("expires", time.compareTo(MAX_EXPIRY) > 0 ? MAX_EXPIRY : Duration.ofSeconds(time.toSeconds()));
+        ValueTemplate value = request.expand(expires, expires.arg(0));
+        PathCaptures.requireKnown(expires, value);
+        var unsupported = new UntranslatableException(expires, "Set expires to a fixed time after the request.");
+        ValueTemplate lifetime = request.server
+                .translation
+                .lookups
+                .converted(value, "expires", text -> {
+                    if (text.equals("modified") || text.startsWith("@")) {
+                        throw unsupported;
+                    }
+                    // nginx ignores a variable whose value is not a time.
+                    return value.isLiteral() || text.matches("max|epoch|[-+]?([0-9]{1,11}(ms|[smhdwMy]?) *)+")
+                            ? lifetime(expires, text)
+                            : "off";
+                })
+                .orElseThrow(() -> unsupported);
+        if (!lifetime.equals(ValueTemplate.literal("off"))) {
+            route.put("expires", request.bind(expires, lifetime));
         }
         if (route.has("expires") && route.has("pool")) {
             expires.entry().differs("Headgate keeps private and no-store in the endpoint's Cache-Control.");
         }
+    }
+
+    private static String lifetime(NginxDirective expires, String text) {
+        if (text.equals("max") || text.equals("off") || text.isEmpty()) {
+            return text.isEmpty() ? "off" : text;
+        } else if (text.equals("epoch") || text.startsWith("-")) {
+            return "no-cache";
+        }
+        Duration time = NginxValues.time(expires, text.replaceFirst("^\\+", ""));
+        return Units.duration(time.compareTo(MAX_EXPIRY) > 0 ? MAX_EXPIRY : Duration.ofSeconds(time.toSeconds()));
     }
 
     /** nginx has a list of types and a minimum length for each encoding. The route gets their union. */
@@ -253,12 +327,21 @@ final class ResponseFilters {
         String target = page.arg(Math.max(1, page.args().size() - 1));
         String as = page.arg(page.args().size() - 2);
         var entry = new OutputMap();
+        List<Integer> without = new ArrayList<>();
         for (String text : page.use().args().subList(0, page.args().size() - (as.startsWith("=") ? 2 : 1))) {
             int status = NginxValues.number(page, text);
             if (status < 400 || status > 599 || (status >= 494 && status <= 497)) {
-                page.entry().unsupported("Headgate has no error page for the status " + status + ".");
+                without.add(status);
             } else if (taken.add(status)) {
                 entry.add("status", status);
+            }
+        }
+        for (int status : without) {
+            String message = "Headgate has no error page for the status " + status + ".";
+            if (entry.isEmpty()) {
+                page.entry().unsupported(message);
+            } else {
+                page.entry().differs(message);
             }
         }
         if (entry.isEmpty()) {

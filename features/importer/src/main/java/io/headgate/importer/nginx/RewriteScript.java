@@ -1,12 +1,16 @@
 package io.headgate.importer.nginx;
 
+import io.headgate.importer.match.KnownText;
+import io.headgate.importer.match.PrefixIndex;
 import io.headgate.importer.match.SearchRegex;
+import io.headgate.importer.nginx.ScriptIndex.Redirects;
 import io.headgate.importer.nginx.UntranslatableException.UndecidablePathException;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.output.ValueTemplate;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -38,10 +42,20 @@ final class RewriteScript {
     private static final Pattern URL_PARTS =
             Pattern.compile("\\$(uri|request_uri|request|host|http_host|args|query_string)");
 
+    /** A rewrite to one of so few paths gets a route for each, in which the path is known. */
+    private static final int MAX_FIXED_TARGETS = 4;
+
+    /** The state of a script before a step. */
+    private record Progress(
+            int step, SymbolicRequest request, @Nullable NginxDirective rewritten) {}
+
     private final SymbolicRequest request;
 
     /** The last rewrite that changed the URI. */
     private @Nullable NginxDirective rewritten;
+
+    /** Whether the current step is in the block of an {@code if}. */
+    private boolean isInIf;
 
     private RewriteScript(SymbolicRequest request) {
         this.request = request;
@@ -54,27 +68,105 @@ final class RewriteScript {
      */
     static Outcome run(SymbolicRequest request, int first) {
         var script = new RewriteScript(request);
+        Outcome outcome = script.steps(first);
+        if (outcome instanceof Outcome.Proceed && request.deferred != null) {
+            request.headerCases = request.deferred.headerCases(request);
+        }
+        if (request.headerCases.isEmpty()
+                && (outcome instanceof Outcome.Proceed || outcome instanceof Outcome.Return)) {
+            script.testDeferred();
+        }
+        request.deferred = null;
+        return outcome;
+    }
+
+    private Outcome steps(int first) {
         NginxDirective block = request.scope.block();
         List<NginxDirective> steps = block.children();
+        ScriptIndex index = request.server.translation.script(block);
         if (first > 0 && request.isLocated) {
-            script.rewritten = steps.get(first);
+            rewritten = steps.get(first);
         }
-        for (int step = first; step < steps.size(); step++) {
+        Object start = List.of(first, request.state());
+        int step = first;
+        Progress saved = request.branches.resume(start, Progress.class).orElse(null);
+        if (saved != null) {
+            step = saved.step();
+            request.restore(saved.request());
+            rewritten = saved.rewritten();
+        }
+        for (step = index.next(knownPath(), step); step != PrefixIndex.END; step = index.next(knownPath(), step + 1)) {
+            request.branches.save(start, new Progress(step, request.copy(request.branches), rewritten));
             try {
-                Optional<Outcome> outcome = script.step(steps.get(step));
+                Redirects table =
+                        request.uri.equals(SymbolicRequest.PATH) && !knownPath().isComplete()
+                                ? index.redirectsAt(step).orElse(null)
+                                : null;
+                Optional<Outcome> outcome = table == null ? step(steps.get(step)) : redirect(table);
                 if (outcome.isPresent()) {
                     return outcome.get();
+                }
+                if (table != null) {
+                    step += table.rewrites().size() - 1;
+                } else if (hasSetFlag(steps.get(step))) {
+                    step = index.lastAlike(step);
                 }
             } catch (UndecidablePathException e) {
                 // If an earlier script has rewritten the path, this location is selected again, with its captures.
                 NginxScope server = request.server.scope;
-                return script.rewritten == null
+                return rewritten == null
                         ? new Outcome.Suspend(
                                 e.directive(), server, server.block().children().size())
                         : new Outcome.Suspend(e.directive(), request.scope, step);
             }
         }
-        return script.atEnd();
+        request.branches.save(start, new Progress(step, request.copy(request.branches), rewritten));
+        return atEnd();
+    }
+
+    /** Whether the request has just entered an {@code if}, and others with the same contents would change nothing. */
+    private boolean hasSetFlag(NginxDirective step) {
+        return step.name().equals("if")
+                && !request.trail.isEmpty()
+                && request.trail.getLast().equals(step)
+                && onlySets(step, this::changesNothing);
+    }
+
+    /** Returns what is known of the path, if that is enough to skip most rewrites. */
+    private KnownText knownPath() {
+        KnownText known = request.known(request.uri);
+        return known.isComplete() || !request.uri.equals(SymbolicRequest.PATH) ? known : new KnownText("", false);
+    }
+
+    /** Runs a list of redirects as one lookup. */
+    private Optional<Outcome> redirect(Redirects table) {
+        NginxDirective first = table.rewrites().getFirst();
+        ValueTemplate target = request.server.translation.lookups.of(
+                first, new Lookups.Lookup(Lookups.Kind.TABLE, "redirects", request.uri, table.table(), Map.of()));
+        if (!request.branches.holds(TextConditions.of(request, first, target, "(?s).+", /* isRegex= */ true))) {
+            return Optional.empty();
+        }
+        request.trail.add(first);
+        return Optional.of(redirect(first, target));
+    }
+
+    private Outcome redirect(NginxDirective rewrite, ValueTemplate target) {
+        ValueTemplate kept = rewrite.arg(1).endsWith("?") ? ValueTemplate.EMPTY : request.args;
+        ValueTemplate query =
+                rewrite.arg(1).contains("?") ? RequestTarget.withAmpersand(kept) : RequestTarget.withMark(kept);
+        return new Outcome.Return(rewrite, rewrite.lastArg().equals("permanent") ? 301 : 302, target.plus(query));
+    }
+
+    /** Enters the last of the deferred {@code if} blocks that holds. */
+    private void testDeferred() {
+        DeferredIfs deferred = request.deferred;
+        request.deferred = null;
+        if (deferred != null) {
+            deferred.last(request, this::skip).ifPresent(test -> {
+                request.trail.add(test);
+                request.scope = request.location().enter(test);
+            });
+        }
     }
 
     static boolean isRedirect(int status) {
@@ -108,9 +200,11 @@ final class RewriteScript {
     }
 
     /** Lets the script be suspended, if a test failed only because the path has been rewritten. */
-    private void suspendIfPossible(UntranslatableException failure, NginxDirective directive) {
-        boolean isOwnStep = request.scope.block().equals(request.location().block())
-                && request.scope.block().children().contains(directive);
+    private void suspendIfPossible(UntranslatableException failure) {
+        if (failure instanceof UndecidablePathException) {
+            testDeferred();
+        }
+        boolean isOwnStep = request.scope.block().equals(request.location().block()) && !isInIf;
         boolean canContinue = rewritten != null
                 || (request.isLocated && !request.scope.block().lastArg().startsWith("@"));
         if (failure instanceof UndecidablePathException && isOwnStep && canContinue) {
@@ -157,7 +251,7 @@ final class RewriteScript {
                 return Optional.empty();
             }
         } catch (UntranslatableException e) {
-            suspendIfPossible(e, rewrite);
+            suspendIfPossible(e);
             e.report();
             return Optional.empty();
         }
@@ -168,9 +262,15 @@ final class RewriteScript {
         ValueTemplate kept = dropsArgs ? ValueTemplate.EMPTY : request.args;
         boolean hasArgs = text.contains("?");
         if (flag.equals("redirect") || flag.equals("permanent") || text.matches("(?s)(https?://|\\$scheme).*")) {
-            ValueTemplate location =
-                    target.plus(hasArgs ? RequestTarget.withAmpersand(kept) : RequestTarget.withMark(kept));
-            return Optional.of(new Outcome.Return(rewrite, flag.equals("permanent") ? 301 : 302, location));
+            return Optional.of(redirect(rewrite, target));
+        }
+        Lookups lookups = request.server.translation.lookups;
+        if (lookups.isLookup(target)
+                && lookups.outcomes(target)
+                        .filter(paths -> paths.size() <= MAX_FIXED_TARGETS)
+                        .isPresent()
+                && lookups.variables(target).stream().allMatch(TextConditions::isTestable)) {
+            target = lookups.fixed(request, rewrite, target);
         }
         RequestTarget parts = RequestTarget.of(rewrite, target);
         request.uri = parts.path();
@@ -195,10 +295,14 @@ final class RewriteScript {
             test.use().children().forEach(NginxDirective::use);
             return Optional.empty();
         }
+        if (selectsValues(test)) {
+            return Optional.empty();
+        }
         try {
             List<String> words = IfConditions.words(test);
             boolean holds;
             if (words.size() == 2 && words.getFirst().matches("!?-[def]")) {
+                testDeferred();
                 if (handlerCanTest(test, words)) {
                     ifMissing(test, words.getFirst().equals("!-e"));
                     return Optional.empty();
@@ -211,17 +315,39 @@ final class RewriteScript {
                 holds = result.get() != words.getFirst().startsWith("!");
             } else {
                 holds = new IfConditions(request, test).holds();
+                request.server.variables.reportRepeatedLookup(request, test);
             }
             if (!holds) {
                 test.use();
                 return Optional.empty();
             }
         } catch (UntranslatableException e) {
-            suspendIfPossible(e, test);
+            suspendIfPossible(e);
             skip(test, e.advice());
             return Optional.empty();
         }
         return enter(test);
+    }
+
+    /** Passes an {@code if} that has no effect on the script but to set variables, if that needs no branch now. */
+    private boolean selectsValues(NginxDirective test) {
+        boolean isInServer = request.location().block().name().equals("server");
+        boolean hasOnlySettings = test.children().stream()
+                .allMatch(child -> child.name().equals("set")
+                        || (!isInServer
+                                && !child.name().matches("if|rewrite|return|break|set_.*")
+                                && DirectiveCatalog.knows(child)));
+        if (!hasOnlySettings || request.server.variables.selectsDestination(test)) {
+            return false;
+        }
+        SymbolicRequest before = request.copy(request.branches);
+        boolean needsScope = !isInServer && !leavesSettings(test);
+        if (!ValueSelection.run(request, test)) {
+            return false;
+        } else if (needsScope) {
+            request.deferred = new DeferredIfs(request.deferred, test, before);
+        }
+        return true;
     }
 
     private boolean changesNothing(NginxDirective set) {
@@ -232,23 +358,30 @@ final class RewriteScript {
                         && ValueTemplate.literal(set.arg(1)).equals(current));
     }
 
-    /**
-     * Whether an {@code if} has no effect but to set variables of a kind. In a location, even an empty one turns off
-     * {@code try_files} and the settings of an earlier one.
-     */
+    /** Whether an {@code if} has no effect but to set variables of a kind. */
     private boolean onlySets(NginxDirective test, Predicate<NginxDirective> kind) {
+        return leavesSettings(test)
+                && !test.children().isEmpty()
+                && IfConditions.words(test).stream()
+                        .noneMatch(word ->
+                                NginxTranslation.NAMED_GROUP.matcher(word).find())
+                && test.children().stream().allMatch(kind);
+    }
+
+    /** In a location, even an empty {@code if} turns off {@code try_files} and the settings of an earlier one. */
+    private boolean leavesSettings(NginxDirective test) {
         NginxScope location = request.location();
         boolean isPlain = request.scope.block().equals(location.block());
-        boolean followsSets = !isPlain
-                && request.scope.block().children().stream()
-                        .allMatch(it -> it.name().equals("set"));
-        return (followsSets || isPlain)
-                && (followsSets
-                        || location.own("try_files").isEmpty()
-                        || location.block().name().equals("server"))
-                && !test.children().isEmpty()
-                && IfConditions.words(test).stream().noneMatch(word -> word.matches(".*\\(\\?P?[<'][A-Za-z_].*"))
-                && test.children().stream().allMatch(set -> set.name().equals("set") && kind.test(set));
+        return hasOnlySets(test)
+                && request.deferred == null
+                && (isPlain
+                        ? location.own("try_files").isEmpty()
+                                || location.block().name().equals("server")
+                        : hasOnlySets(request.scope.block()));
+    }
+
+    private static boolean hasOnlySets(NginxDirective block) {
+        return block.children().stream().allMatch(child -> child.name().equals("set"));
     }
 
     private Optional<Outcome> enter(NginxDirective test) {
@@ -256,15 +389,16 @@ final class RewriteScript {
         NginxScope location = request.location();
         if (location.block().name().equals("location")) {
             request.scope = location.enter(test);
+            request.deferred = null;
         }
         request.server.translation.access.unknownIn(test).ifPresent(denial -> request.denial = denial);
-        for (NginxDirective directive : test.children()) {
-            Optional<Outcome> outcome = step(directive);
-            if (outcome.isPresent()) {
-                return outcome;
-            }
+        Optional<Outcome> outcome = Optional.empty();
+        isInIf = true;
+        for (int step = 0; step < test.children().size() && outcome.isEmpty(); step++) {
+            outcome = step(test.children().get(step));
         }
-        return Optional.empty();
+        isInIf = false;
+        return outcome;
     }
 
     /** Whether the location's {@code files} or {@code cgi} makes the same test anyway, which saves two routes. */

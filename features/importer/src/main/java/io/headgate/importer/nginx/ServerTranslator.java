@@ -7,7 +7,7 @@ import io.headgate.importer.match.RequestCondition;
 import io.headgate.importer.match.RequestCondition.AllOf;
 import io.headgate.importer.match.RequestCondition.KeyIs;
 import io.headgate.importer.match.RequestCondition.ListenerIn;
-import io.headgate.importer.match.SearchRegex;
+import io.headgate.importer.match.RequestCondition.Unless;
 import io.headgate.importer.match.Truth;
 import io.headgate.importer.nginx.Continuations.Continuation;
 import io.headgate.importer.nginx.LocationOrder.Candidate;
@@ -18,33 +18,40 @@ import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.tls.ClientAuthSettings;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Translates one server into routes of one host. Confined to one import. */
 final class ServerTranslator {
-    /** Finds the conditions that have the same result after a rewrite, so that testing them again does no harm. */
-    private static final Pattern UNAFFECTED_BY_REWRITES = Pattern.compile(
-            "\\$(host|scheme|https|request_method|request_uri|remote_addr|(http|cookie|ssl|server)_\\w+)");
-
     final NginxTranslation translation;
     final NginxScope scope;
     final HostRoutes routes;
     final LocationOrder locations;
-    final PathCaptures captures = new PathCaptures();
+    final PathCaptures captures;
+    final ServerVariables variables;
     final Continuations continuations = new Continuations();
 
     /** The patterns of the host that gets the routes. */
     final List<String> hostNames;
 
+    /** The groups of the expression in {@code server_name} that has selected the server. */
+    final Map<String, ValueTemplate> hostCaptures = new HashMap<>();
+
+    private final NavigableSet<String> sortedNames;
+    private final boolean hasOnlyExactNames;
+    private final Map<String, NginxScope> namedLocations = new HashMap<>();
+    private final Set<String> directiveNames = new HashSet<>();
     private final List<NginxListener> listeners;
     private final @Nullable ClientAuthSettings hostClientAuth;
-    private final List<NginxDirective> descendants;
 
     ServerTranslator(
             NginxTranslation translation,
@@ -60,7 +67,31 @@ final class ServerTranslator {
         this.hostClientAuth = hostClientAuth;
         this.routes = routes;
         locations = new LocationOrder(scope);
-        descendants = scope.block().descendants().toList();
+        captures = translation.captures;
+        variables = new ServerVariables(translation, scope);
+        sortedNames = new TreeSet<>(hostNames);
+        hasOnlyExactNames = hostNames.stream().noneMatch(name -> name.startsWith("*"));
+        List<NginxDirective> descendants = scope.block().descendants().toList();
+
+        descendants.forEach(directive -> directiveNames.add(directive.name()));
+        scope.own("location").stream()
+                .filter(location ->
+                        location.args().size() == 1 && location.arg(0).startsWith("@"))
+                .forEach(location -> namedLocations.putIfAbsent(location.arg(0), scope.enter(location)));
+        scope.own("server_name").stream()
+                .flatMap(names -> names.args().stream())
+                .flatMap(name -> NginxTranslation.NAMED_GROUP.matcher(name).results())
+                .forEach(group -> hostCaptures.put(group.group(1).toLowerCase(Locale.ROOT), ValueTemplate.EMPTY));
+    }
+
+    /** Adds the routes for the requests whose host matches an expression of a {@code server_name}. */
+    void translate(NginxDirective names, String source) {
+        RequestCondition host = TextConditions.host(translation, names, source);
+        var request = new SymbolicRequest(this, BranchExplorer.of(names.entry().at(), List.of()), scope);
+        request.captureFromText(
+                names, translation.regex(names, source, /* ignoreCase= */ true), ValueTemplate.variable("host"));
+        hostCaptures.putAll(request.variables);
+        translate(List.of(host));
     }
 
     /** Adds the routes for the requests that meet the conditions. */
@@ -68,14 +99,40 @@ final class ServerTranslator {
         List<String> names = listeners.stream().map(NginxListener::name).toList();
         List<RequestCondition> all = new ArrayList<>(conditions);
         all.add(new ListenerIn(names));
-        BranchExplorer explorer = BranchExplorer.of(scope.block().entry().at(), names);
-        routes.add(explorer.explore(all, this::serverScript));
+        BranchExplorer explorer = BranchExplorer.ofScript(scope.block().entry().at(), names, translation.size);
+        List<ConditionalRoute> unmarked = new ArrayList<>(explorer.explore(all, this::serverScript));
         for (Optional<Continuation> next = continuations.next(); next.isPresent(); next = continuations.next()) {
             Continuation continuation = next.get();
-            routes.addMarked(explorer.explore(
-                    List.of(new KeyIs("mark", continuation.mark()), new ListenerIn(names)),
-                    run -> continued(continuation, run)));
+            RequestCondition mark = new KeyIs("mark", continuation.mark());
+            List<ConditionalRoute> marked =
+                    explorer.explore(List.of(mark, new ListenerIn(names)), run -> continued(continuation, run));
+            if (!share(unmarked, marked, mark, conditions)) {
+                routes.addMarked(marked);
+            }
         }
+        routes.add(unmarked);
+    }
+
+    /**
+     * Lets the requests with a mark skip the routes of the server's script, if the routes after those are the ones that
+     * the mark needs. That saves a copy of all locations.
+     */
+    private static boolean share(
+            List<ConditionalRoute> unmarked,
+            List<ConditionalRoute> marked,
+            RequestCondition mark,
+            List<RequestCondition> ofServer) {
+        int start = unmarked.size() - marked.size();
+        List<ConditionalRoute> withoutMark = marked.stream()
+                .map(route -> route.withoutFirstCondition().under(ofServer))
+                .toList();
+        if (start < 0
+                || start > marked.size()
+                || !unmarked.subList(start, unmarked.size()).equals(withoutMark)) {
+            return false;
+        }
+        unmarked.subList(0, start).replaceAll(route -> route.under(List.of(new Unless(mark))));
+        return true;
     }
 
     private List<ConditionalRoute> continued(Continuation continuation, BranchExplorer run) {
@@ -88,6 +145,7 @@ final class ServerTranslator {
 
     private List<ConditionalRoute> serverScript(BranchExplorer run) {
         var request = new SymbolicRequest(this, run, scope);
+        request.variables.putAll(hostCaptures);
         if (scope.isOn("ssl_reject_handshake") && run.holds(onListeners(true))) {
             scope.find("ssl_reject_handshake")
                     .orElseThrow()
@@ -114,7 +172,7 @@ final class ServerTranslator {
 
     /** A test of a file redirects internally, so clients must be kept from internal locations before it. */
     private List<ConditionalRoute> testFiles(SymbolicRequest request) {
-        List<Candidate> candidates = locations.candidates();
+        List<Candidate> candidates = new ArrayList<>(locations.candidates());
         while (!candidates.isEmpty()
                 && candidates.getLast().scope().find("internal").isEmpty()) {
             candidates.removeLast();
@@ -179,54 +237,30 @@ final class ServerTranslator {
         return ValueTemplate.literal(name.replaceFirst("^\\.", "").toLowerCase(Locale.ROOT));
     }
 
+    boolean hasOnlyExactNames() {
+        return hasOnlyExactNames;
+    }
+
+    /** Returns those of the {@link #hostNames} that start with a text. */
+    Set<String> hostNamesFrom(String start) {
+        return sortedNames.subSet(start, start + Character.MAX_VALUE);
+    }
+
     Optional<NginxScope> namedLocation(String name) {
-        return scope.own("location").stream()
-                .filter(location -> location.args().equals(List.of(name)))
-                .findFirst()
-                .map(scope::enter);
+        return Optional.ofNullable(namedLocations.get(name));
     }
 
     boolean hasInternalLocations() {
-        return descendants.stream().anyMatch(directive -> directive.name().equals("internal"));
+        return directiveNames.contains("internal");
     }
 
-    /** Whether the server has a {@code set} for a variable. */
-    boolean sets(String variable) {
-        return !setsOf(variable).isEmpty();
-    }
-
-    private List<NginxDirective> setsOf(String variable) {
-        return descendants.stream()
-                .filter(set -> set.name().equals("set") && set.arg(0).equalsIgnoreCase("$" + variable))
-                .toList();
-    }
-
-    /** Whether a variable is empty because the {@code set} directives for it have not run. */
-    boolean isUnsetAt(NginxScope location, String variable) {
-        List<NginxDirective> sets = setsOf(variable);
-        boolean isLocal = Stream.concat(
-                        location.block().descendants(), scope.own("if").stream().flatMap(NginxDirective::descendants))
-                .anyMatch(sets::contains);
-        if (!isLocal) {
-            sets.forEach(
-                    set -> set.entry().differs("The variable does not keep its value after an internal redirect."));
-        }
-        return !sets.isEmpty();
+    boolean hasEndpoints() {
+        return directiveNames.stream().anyMatch(name -> name.endsWith("_pass"));
     }
 
     /** Whether the server's own script might act on a path that a rewrite has produced, if it ran again. */
     boolean scriptMightApply(KnownText path) {
-        boolean testsTarget = scope.own("if").stream()
-                .filter(test -> !test.entry().isUntranslated())
-                .anyMatch(test -> !UNAFFECTED_BY_REWRITES
-                        .matcher(IfConditions.words(test).getFirst())
-                        .matches());
-        return testsTarget
-                || Stream.concat(
-                                scope.own("rewrite").stream(),
-                                scope.own("if").stream().flatMap(test -> test.children("rewrite").stream()))
-                        .filter(rewrite -> !rewrite.entry().isUntranslated())
-                        .flatMap(rewrite -> SearchRegex.of(rewrite.arg(0), /* ignoreCase= */ false).stream())
-                        .anyMatch(regex -> regex.matches(path) != Truth.NEVER);
+        return variables.scriptReadsTarget()
+                || translation.script(scope.block()).mayRewrite(path);
     }
 }

@@ -93,9 +93,6 @@ final class StaticContent {
         List<String> tried = names;
         types.addTo(files, extension -> mayServe(files, tried, types, extension));
         charset(request).ifPresent(charset -> files.put("charset", charset));
-        if (names.stream().allMatch(name -> name.matches("\\$uri/?"))) {
-            types.resolveSentType();
-        }
         reportHiddenFiles();
         reportLinks(String.valueOf(files.get("root")));
         return OutputMap.of("files", files.entries().size() == 1 ? Objects.requireNonNull(files.get("root")) : files);

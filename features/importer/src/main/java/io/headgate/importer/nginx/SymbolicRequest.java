@@ -14,11 +14,12 @@ import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -93,6 +94,13 @@ final class SymbolicRequest {
     /** The directives that have shaped the route, for its comments. */
     final List<NginxDirective> trail = new ArrayList<>();
 
+    /** The {@code if} blocks that the script has passed without testing them. */
+    @Nullable
+    DeferredIfs deferred;
+
+    /** If not empty, the {@code add_header} directives of these cases replace those of the scope. */
+    List<DeferredIfs.HeaderCase> headerCases = List.of();
+
     private int redirects;
 
     SymbolicRequest(ServerTranslator server, BranchExplorer branches, NginxScope scope) {
@@ -104,22 +112,57 @@ final class SymbolicRequest {
     /** Returns a copy that continues in a run of the explorer. */
     SymbolicRequest copy(BranchExplorer run) {
         var copy = new SymbolicRequest(server, run, scope);
-        copy.uri = uri;
-        copy.args = args;
-        copy.uriHasQuery = uriHasQuery;
-        copy.isRewrittenInPlace = isRewrittenInPlace;
-        copy.isLocated = isLocated;
-        copy.isErrorPage = isErrorPage;
-        copy.denial = denial;
-        copy.ifMissing = ifMissing;
-        copy.bodyLimitScope = bodyLimitScope;
-        copy.variables.putAll(variables);
-        copy.identity.putAll(identity);
-        copy.files.putAll(files);
-        copy.capturing = capturing;
-        copy.trail.addAll(trail);
-        copy.redirects = redirects;
+        copy.restore(this);
         return copy;
+    }
+
+    /** Takes the state of another request. */
+    void restore(SymbolicRequest other) {
+        scope = other.scope;
+        uri = other.uri;
+        args = other.args;
+        uriHasQuery = other.uriHasQuery;
+        isRewrittenInPlace = other.isRewrittenInPlace;
+        isLocated = other.isLocated;
+        isErrorPage = other.isErrorPage;
+        denial = other.denial;
+        ifMissing = other.ifMissing;
+        bodyLimitScope = other.bodyLimitScope;
+        variables.clear();
+        variables.putAll(other.variables);
+        identity.clear();
+        identity.putAll(other.identity);
+        files.clear();
+        files.putAll(other.files);
+        capturing = other.capturing;
+        trail.clear();
+        trail.addAll(other.trail);
+        deferred = other.deferred;
+        headerCases = other.headerCases;
+        redirects = other.redirects;
+    }
+
+    /** Returns a value that is equal for requests in the same state. It has every field of {@link #restore}. */
+    Object state() {
+        return Arrays.asList(
+                scope.block(),
+                uri,
+                args,
+                uriHasQuery,
+                isRewrittenInPlace,
+                isLocated,
+                isErrorPage,
+                denial,
+                ifMissing,
+                bodyLimitScope == null ? null : bodyLimitScope.block(),
+                Map.copyOf(variables),
+                Map.copyOf(identity),
+                Map.copyOf(files),
+                capturing,
+                List.copyOf(trail),
+                deferred,
+                headerCases,
+                redirects);
     }
 
     /** Continues in another location. */
@@ -129,6 +172,7 @@ final class SymbolicRequest {
         }
         scope = location;
         isRewrittenInPlace = false;
+        headerCases = List.of();
     }
 
     /** Returns the innermost location, or the server outside of one. */
@@ -141,7 +185,7 @@ final class SymbolicRequest {
 
     /** Expands the variables in an argument of a directive. */
     ValueTemplate expand(NginxDirective directive, String text) {
-        return new NginxVariables(this, directive).expand(text);
+        return NginxVariables.expand(this, directive, text, 0);
     }
 
     /** Expands an argument for use in the route. */
@@ -172,13 +216,13 @@ final class SymbolicRequest {
             throw new UndecidablePathException(directive);
         }
         if (truth == Truth.ALWAYS) {
-            captureMatch(regex, text);
+            captureMatch(directive, regex, text);
         }
         return truth == Truth.ALWAYS;
     }
 
     /** Sets the captures of an expression that is known to match a text. */
-    void captureMatch(SearchRegex regex, ValueTemplate text) {
+    void captureMatch(NginxDirective directive, SearchRegex regex, ValueTemplate text) {
         KnownText known = known(text);
         if (known.isComplete()) {
             capture(
@@ -193,34 +237,17 @@ final class SymbolicRequest {
                             .mapToObj(group -> server.captures.group(new PathMatches(regex), group))
                             .toList());
         } else {
-            captureUnknown(regex);
+            captureFromText(directive, regex, text);
         }
     }
 
-    /** Sets the captures of an expression that matched something other than the path. */
-    void captureUnknown(SearchRegex regex) {
-        capture(regex, Collections.nCopies(regex.whole().groups(), PathCaptures.unknown("this capture")));
-    }
-
-    /** Like {@link #captureUnknown}, except that a first group around the whole expression captures the text. */
-    void captureFromText(SearchRegex regex, ValueTemplate text) {
-        List<ValueTemplate> groups =
-                new ArrayList<>(Collections.nCopies(regex.whole().groups(), PathCaptures.unknown("this capture")));
-        String flat = regex.whole().regex().replaceFirst("^\\(\\?[is]+\\)", "").replaceAll("\\\\.|\\[[^]]*]", "x");
-        if (!groups.isEmpty() && flat.matches("\\((?!\\?)(?:[^()]|\\((?:[^()]|\\([^()]*\\))*\\))*\\)")) {
-            groups.set(0, text);
-        }
-        capture(regex, groups);
-    }
-
-    /** Extends a capture of the expression that has just matched. */
-    void appendToCapture(SearchRegex regex, int group, ValueTemplate tail) {
-        List<ValueTemplate> groups = new ArrayList<>();
-        for (int each = 1; each <= regex.whole().groups(); each++) {
-            ValueTemplate value = variables.getOrDefault(String.valueOf(each), ValueTemplate.EMPTY);
-            groups.add(each == group ? value.plus(tail) : value);
-        }
-        capture(regex, groups);
+    /** Sets the captures of an expression in a text other than the path. They are empty if it does not match. */
+    void captureFromText(NginxDirective directive, SearchRegex regex, ValueTemplate text) {
+        capture(
+                regex,
+                IntStream.rangeClosed(1, regex.whole().groups())
+                        .mapToObj(group -> server.translation.lookups.group(directive, text, regex, group))
+                        .toList());
     }
 
     private void capture(SearchRegex regex, List<ValueTemplate> groups) {
@@ -258,7 +285,13 @@ final class SymbolicRequest {
     ValueTemplate bind(NginxDirective directive, ValueTemplate template) {
         ValueTemplate identified = template.replace(
                 name -> identity.getOrDefault(ValueTemplate.variable(name), ValueTemplate.variable(name)));
-        return server.captures.bind(directive, identified, condition -> captureFrom(directive, condition));
+        // A route has the captures of one condition. Maps supply those of others.
+        ValueTemplate captured = server.captures.bind(directive, identified, condition -> {
+            capturing = Objects.requireNonNullElse(capturing, condition);
+            return condition.equals(capturing);
+        });
+        Lookups lookups = server.translation.lookups;
+        return lookups.declared(directive, lookups.withoutCaptures(directive, captured), identity);
     }
 
     /** Like {@link #bind}, for a path: nginx's literal text is decoded, and Headgate's is not. */
@@ -276,19 +309,12 @@ final class SymbolicRequest {
                 .toList());
     }
 
-    /** Makes a condition the one whose captures the route uses. */
-    void captureFrom(NginxDirective directive, RequestCondition condition) {
-        if (capturing != null && !capturing.equals(condition)) {
-            throw new UntranslatableException(
-                    directive, "A route has the captures of one expression only. Combine the expressions into one.");
-        }
-        capturing = condition;
-    }
-
     /** Returns the route that gives this request a body. */
     ConditionalRoute route(OutputMap body) {
         var commented = new OutputMap();
-        trail.forEach(directive -> commented.source(directive.entry()));
+        trail.stream()
+                .filter(directive -> trail.size() == 1 || !directive.name().equals("return"))
+                .forEach(directive -> commented.source(directive.entry()));
         return new ConditionalRoute(List.of(), capturing, commented.putAll(body));
     }
 }

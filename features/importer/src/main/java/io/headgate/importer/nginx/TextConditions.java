@@ -7,7 +7,11 @@ import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
+import java.util.List;
 import java.util.Locale;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /** Builds the conditions that compare a text of the request, other than its path, as nginx does. */
 final class TextConditions {
@@ -30,8 +34,9 @@ final class TextConditions {
      *
      * @throws UntranslatableException if Headgate does not see the value as nginx does
      */
-    static RequestCondition of(NginxDirective directive, ValueTemplate subject, String value, boolean isRegex) {
-        PathCaptures.requireKnown(directive, subject);
+    static RequestCondition of(
+            SymbolicRequest request, NginxDirective directive, ValueTemplate subject, String value, boolean isRegex) {
+        requireTestable(request, directive, subject);
         String name = variable(subject);
         if (name.equals("authority")) {
             return new FieldIs("headers", "host", value, isRegex);
@@ -44,23 +49,42 @@ final class TextConditions {
             return new KeyIs(
                     "query", OutputMap.of(name.substring("query.".length()).toLowerCase(Locale.ROOT), test));
         }
-        for (ValueTemplate.Part part : subject.parts()) {
-            if (part instanceof ValueTemplate.Variable(var each)) {
-                requireSameValue(directive, each);
-            }
-        }
-        return text(subject, isRegex ? value : WholeRegex.quote(value));
+        Lookups lookups = request.server.translation.lookups;
+        return text(
+                lookups.declared(directive, lookups.forComparison(directive, subject)),
+                isRegex ? value : WholeRegex.quote(value));
     }
 
-    private static void requireSameValue(NginxDirective directive, String variable) {
-        if (variable.matches("path|#.*|query\\..*|request-id|time")) {
-            throw new UntranslatableException(
-                    directive, "Test the path and each query parameter by itself, in routes of their own.");
-        } else if (variable.startsWith("cookie.")) {
-            directive.entry().differs("Headgate compares the name of the cookie in its case.");
-        } else if (variable.equals("protocol")) {
-            directive.entry().differs("Headgate calls the protocol HTTP/2, and nginx HTTP/2.0.");
+    /** Fails unless Headgate has nginx's value when it selects a route. */
+    static void requireTestable(SymbolicRequest request, NginxDirective directive, ValueTemplate subject) {
+        NginxTranslation translation = request.server.translation;
+        for (String name : new TreeSet<>(translation.lookups.variables(subject))) {
+            PathCaptures.requireKnown(directive, ValueTemplate.variable(name));
+            if (!isTestable(name)) {
+                throw new UntranslatableException(
+                        directive, "A route cannot test the time, the request id or the path from before a rewrite.");
+            } else if (name.equals("client")) {
+                translation.access.requireSameClient(request);
+            }
         }
+    }
+
+    static boolean isTestable(String variable) {
+        return !PathCaptures.isUnknown(variable)
+                && !List.of("request-id", "time", Lookups.SENT_PATH).contains(variable);
+    }
+
+    /** Returns a test for the texts that a template may have, given the conditions on it that hold. */
+    static Predicate<String> known(SymbolicRequest request, ValueTemplate subject) {
+        Predicate<String> known = _ -> true;
+        for (RequestCondition condition : request.branches.holding()) {
+            if (condition instanceof KeyIs(var _, OutputMap test)
+                    && subject.toString().equals(test.get("template"))
+                    && test.get("regex") instanceof String regex) {
+                known = known.and(Pattern.compile(regex).asMatchPredicate());
+            }
+        }
+        return known;
     }
 
     /** Returns the name of the variable that a template consists of, or the empty string if it is more than that. */

@@ -134,7 +134,7 @@ public final class OutputMap {
 
     private static Object normalized(Object value) {
         return switch (value) {
-            case String _, Long _, Boolean _, OutputMap _ -> value;
+            case String _, Long _, Boolean _, OutputMap _, SharedValues.Anchor _, SharedValues.Alias _ -> value;
             case Integer number -> Long.valueOf(number);
             case Duration duration -> Units.duration(duration);
             case ValueTemplate template -> template.isLiteral() ? template.text() : of("template", template.toString());

@@ -3,6 +3,7 @@ package io.headgate.importer.output;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * A value of the output that may contain Headgate's variables. Literal text stays text, whatever it contains. {@link
@@ -67,6 +68,11 @@ public record ValueTemplate(List<Part> parts) {
 
     public boolean isLiteral() {
         return parts.stream().allMatch(Literal.class::isInstance);
+    }
+
+    /** Returns the names of the variables, in their order. */
+    public Stream<String> variables() {
+        return parts.stream().flatMap(part -> part instanceof Variable(var name) ? Stream.of(name) : Stream.empty());
     }
 
     public boolean uses(String variable) {

@@ -19,13 +19,13 @@ import java.util.regex.PatternSyntaxException;
  * <p>The flag {@code s} lets a dot match every byte. Without it, a path that contains an encoded line break would slip
  * past an expression that blocks it.
  *
- * @param regex at most 512 characters
+ * @param regex at most 4096 characters
  * @param groups the number of capture groups
  * @param names the numbers of the named groups; {@code regex} has no names, because Java restricts them
  */
 public record WholeRegex(String regex, int groups, Map<String, Integer> names) {
     /** The limit of the configuration reader. */
-    private static final int MAX_LENGTH = 512;
+    private static final int MAX_LENGTH = 4096;
 
     private static final Pattern NAMED_GROUP = Pattern.compile("\\(\\?(?:P?<([A-Za-z_]\\w*)>|'([A-Za-z_]\\w*)')");
     private static final Pattern METACHARACTER = Pattern.compile("[\\\\.\\[\\]{}()*+?^$|]");

@@ -1,5 +1,7 @@
 package io.headgate.importer.output;
 
+import io.headgate.importer.output.SharedValues.Alias;
+import io.headgate.importer.output.SharedValues.Anchor;
 import io.headgate.telemetry.DisplayText;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +31,13 @@ public final class YamlWriter {
         document.comments().forEach(text -> out.append(comment(text)));
         document.entries().forEach((key, value) -> {
             out.append(out.isEmpty() ? "" : "\n");
-            entry(out, "", "", key, value);
+            comments(out, "", value, "");
+            entry(
+                    out,
+                    "",
+                    "",
+                    key,
+                    key.equals("hosts") && value instanceof OutputMap hosts ? SharedValues.in(hosts) : value);
         });
         return out.isEmpty() ? "{}\n" : out.toString();
     }
@@ -56,9 +64,10 @@ public final class YamlWriter {
     }
 
     /** @param lead precedes the key: the indentation, which for the first key of a list item ends with a dash */
-    private static void entry(StringBuilder out, String lead, String indent, String key, Object value) {
-        comments(out, lead.endsWith("- ") ? indent.substring(INDENT.length()) : indent, value);
-        String start = lead + scalar(key) + ":";
+    private static void entry(StringBuilder out, String lead, String indent, String key, Object written) {
+        Object value = written instanceof Anchor anchor ? anchor.value() : written;
+
+        String start = lead + scalar(key) + ":" + (written instanceof Anchor anchor ? " &" + anchor.name() : "");
         if (isInline(start, value) && !(indent.isEmpty() && value instanceof OutputMap map && !map.isEmpty())) {
             out.append(start).append(' ').append(flow(value)).append('\n');
             return;
@@ -68,12 +77,16 @@ public final class YamlWriter {
         if (value instanceof OutputMap map) {
             block(out, inner, inner, map);
         } else if (value instanceof List<?> items) {
-            items.forEach(item -> item(out, inner, item));
+            Object previous = "";
+            for (Object item : items) {
+                comments(out, inner, item, previous);
+                item(out, inner, item);
+                previous = item;
+            }
         }
     }
 
     private static void item(StringBuilder out, String indent, Object item) {
-        comments(out, indent, item);
         if (item instanceof OutputMap map && !isInline(indent + "-", map)) {
             block(out, indent + "- ", indent + INDENT, map);
         } else {
@@ -83,14 +96,19 @@ public final class YamlWriter {
 
     private static void block(StringBuilder out, String firstLead, String indent, OutputMap map) {
         String lead = firstLead;
+        Object previous = "";
         for (Map.Entry<String, Object> entry : map.entries().entrySet()) {
+            comments(out, lead.endsWith("- ") ? indent.substring(INDENT.length()) : indent, entry.getValue(), previous);
             entry(out, lead, indent, entry.getKey(), entry.getValue());
+            previous = entry.getValue();
             lead = indent;
         }
     }
 
-    private static void comments(StringBuilder out, String indent, Object value) {
-        if (value instanceof OutputMap map) {
+    /** Writes the comments of a value, unless those of the value before it are the same. */
+    private static void comments(StringBuilder out, String indent, Object value, Object previous) {
+        if (value instanceof OutputMap map
+                && !(previous instanceof OutputMap other && other.comments().equals(map.comments()))) {
             map.comments().forEach(text -> out.append(comment(indent, text)));
         }
     }
@@ -102,7 +120,7 @@ public final class YamlWriter {
                         && start.length() + 1 + flow(value).length() <= COLUMNS);
     }
 
-    private static boolean hasComments(Object value) {
+    static boolean hasComments(Object value) {
         return (value instanceof OutputMap map && !map.comments().isEmpty())
                 || children(value).stream().anyMatch(YamlWriter::hasComments);
     }
@@ -124,6 +142,8 @@ public final class YamlWriter {
                         .collect(Collectors.joining(", ", "{ ", " }"));
             case List<?> items -> items.stream().map(YamlWriter::flow).collect(Collectors.joining(", ", "[", "]"));
             case String text -> scalar(text);
+            case Anchor anchor -> "&" + anchor.name() + " " + flow(anchor.value());
+            case Alias alias -> "*" + alias.name();
             default -> value.toString();
         };
     }

@@ -2,9 +2,11 @@ package io.headgate.importer.nginx.syntax;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 public final class NginxScope {
     private final NginxDirective block;
     private final @Nullable NginxScope parent;
-    private final Map<String, List<NginxDirective>> byName = new HashMap<>();
+    private final Map<String, List<NginxDirective>> byName = new LinkedHashMap<>();
+    private final Map<List<String>, List<NginxDirective>> byPair = new HashMap<>();
 
     public NginxScope(NginxDirective block, @Nullable NginxScope parent) {
         this.block = block;
@@ -44,6 +47,27 @@ public final class NginxScope {
     /** Returns the block's own directives of a name. */
     public List<NginxDirective> own(String name) {
         return byName.getOrDefault(name, List.of());
+    }
+
+    /** Returns the first of the block's own directives whose name matches. */
+    public Optional<NginxDirective> first(Pattern names) {
+        return byName.keySet().stream()
+                .filter(names.asMatchPredicate())
+                .findFirst()
+                .map(name -> own(name).getFirst());
+    }
+
+    /** Returns the block's own directives of either name, in their order. */
+    public List<NginxDirective> own(String name, String other) {
+        if (!byName.containsKey(name) || !byName.containsKey(other)) {
+            return own(byName.containsKey(name) ? name : other);
+        }
+        return byPair.computeIfAbsent(
+                List.of(name, other),
+                _ -> block.children().stream()
+                        .filter(child ->
+                                child.name().equals(name) || child.name().equals(other))
+                        .toList());
     }
 
     /** Returns the innermost scope that has a directive with one of the names. */
