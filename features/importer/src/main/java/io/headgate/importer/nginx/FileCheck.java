@@ -17,7 +17,7 @@ record FileCheck(Kind kind, DocumentRoot.RootedPath file) {
 
     /** @param operator {@code -f}, {@code -d} or {@code -e}, which may be negated */
     static FileCheck of(SymbolicRequest request, NginxDirective test, String operator, String argument) {
-        ValueTemplate name = request.expand(test, argument);
+        ValueTemplate name = request.server.translation.lookups.fixed(request, test, request.expand(test, argument));
         PathCaptures.requireKnown(test, name);
         Kind kind = operator.endsWith("f") ? Kind.FILE : operator.endsWith("d") ? Kind.DIRECTORY : Kind.EITHER;
         if (argument.matches("\\$(request_filename|document_root|realpath_root).*")) {

@@ -2,6 +2,7 @@ package io.headgate.importer.nginx;
 
 import io.headgate.importer.match.BranchExplorer;
 import io.headgate.importer.match.KnownText;
+import io.headgate.importer.match.RequestCondition;
 import io.headgate.importer.match.RequestCondition.ClientIn;
 import io.headgate.importer.match.RequestCondition.FieldIs;
 import io.headgate.importer.match.RequestCondition.MethodIn;
@@ -121,8 +122,11 @@ final class IfConditions {
         if (one.isLiteral() || other.isLiteral()) {
             return other.isLiteral() ? isEqual(one, other.text()) : isEqual(other, one.text());
         }
-        // No header has a line break, so a client cannot move the boundary between the two.
-        return one.equals(other) || holds(one.plus("\n").plus(other), "([^\\n]*)\\n\\1", /* isRegex= */ true);
+        // With spaces in the values, a client could move the boundary between the two.
+        RequestCondition equal =
+                TextConditions.of(request, directive, one.plus(" ").plus(other), "([^ ]*) \\1", /* isRegex= */ true);
+        directive.entry().differs("Headgate takes two values that contain a space for different.");
+        return branches.holds(equal);
     }
 
     boolean isEqual(ValueTemplate subject, String text) {

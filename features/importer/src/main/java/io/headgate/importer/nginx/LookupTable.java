@@ -8,6 +8,7 @@ import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.OutputTable;
 import io.headgate.importer.output.OutputTable.Match;
 import io.headgate.importer.output.ValueTemplate;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,10 @@ final class LookupTable {
         }
     }
 
+    /** An included file, which stays the place for its rows as long as none of their values changes. */
+    record TableFile(Path path, Map<String, ValueTemplate> rows) {}
+
+    private final @Nullable TableFile file;
     private final Match match;
     private final boolean ignoresCase;
     private final Map<String, Row> entries = new LinkedHashMap<>();
@@ -48,7 +54,8 @@ final class LookupTable {
     private final int hash;
 
     /** @param rows those for texts count before those with expressions */
-    LookupTable(Match match, boolean ignoresCase, List<Row> rows, ValueTemplate otherwise) {
+    LookupTable(Match match, boolean ignoresCase, List<Row> rows, ValueTemplate otherwise, @Nullable TableFile file) {
+        this.file = file;
         this.match = match;
         this.ignoresCase = ignoresCase;
         this.otherwise = new Row(null, null, otherwise);
@@ -66,7 +73,7 @@ final class LookupTable {
     /** Returns a table in which the first row that matches counts, be it a text or an expression. */
     static LookupTable inOrder(List<Row> rows, ValueTemplate otherwise) {
         List<Row> expressions = rows.stream().filter(row -> row.regex() != null).toList();
-        var table = new LookupTable(Match.EXACT, /* ignoresCase= */ false, expressions, otherwise);
+        var table = new LookupTable(Match.EXACT, /* ignoresCase= */ false, expressions, otherwise, null);
         List<Row> reachable = new ArrayList<>();
         int earlier = 0;
         for (Row row : rows) {
@@ -77,7 +84,7 @@ final class LookupTable {
                 reachable.add(row);
             }
         }
-        return new LookupTable(Match.EXACT, /* ignoresCase= */ false, reachable, otherwise);
+        return new LookupTable(Match.EXACT, /* ignoresCase= */ false, reachable, otherwise, null);
     }
 
     static boolean isGroup(String variable) {
@@ -95,6 +102,10 @@ final class LookupTable {
                 .toList();
     }
 
+    boolean hasOnlyDefault() {
+        return entries.isEmpty() && patterns.isEmpty();
+    }
+
     boolean hasPatterns() {
         return !patterns.isEmpty();
     }
@@ -106,7 +117,7 @@ final class LookupTable {
     /** Returns a table with the same rows and other values. */
     LookupTable with(Function<Row, ValueTemplate> value) {
         List<Row> rows = rows().stream().map(row -> row.with(value.apply(row))).toList();
-        return new LookupTable(match, ignoresCase, rows, rows.getLast().value());
+        return new LookupTable(match, ignoresCase, rows, rows.getLast().value(), file);
     }
 
     /** Returns the value for a key, with its groups filled in. Networks are left to Headgate. */
@@ -159,14 +170,23 @@ final class LookupTable {
                 && entries.keySet().stream().anyMatch(text -> text.chars().anyMatch(Character::isLetter))) {
             table.ignoreCase();
         }
+        Set<String> inFile = Set.of();
+        if (file != null && file.rows().entrySet().stream().allMatch(row -> hasEntry(row.getKey(), row.getValue()))) {
+            table.file(file.path());
+            inFile = file.rows().keySet();
+        }
         for (Row row : rows()) {
-            if (row.text() != null) {
+            if (row.text() != null && !inFile.contains(row.text())) {
                 table.entry(row.text(), row.value());
             } else if (row.regex() != null) {
                 table.pattern(row.regex().whole().regex(), row.value());
             }
         }
         return table.build();
+    }
+
+    private boolean hasEntry(String text, ValueTemplate value) {
+        return Row.of(text, value).equals(entries.get(folded(text)));
     }
 
     @Override

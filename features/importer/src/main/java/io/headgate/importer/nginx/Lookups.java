@@ -100,7 +100,9 @@ final class Lookups {
 
     /** Returns the placeholder for a lookup, or its value if the key is fixed. */
     ValueTemplate of(NginxDirective source, Lookup lookup) {
-        if (lookup.key().isLiteral()) {
+        if (lookup.table().hasOnlyDefault()) {
+            return lookup.filled(lookup.table().otherwise());
+        } else if (lookup.key().isLiteral()) {
             Optional<ValueTemplate> value = lookup.table().valueOf(lookup.key().text());
             if (value.isPresent()) {
                 return lookup.filled(value.get());

@@ -5,6 +5,7 @@ import io.headgate.importer.match.KnownText;
 import io.headgate.importer.match.SearchRegex;
 import io.headgate.importer.match.Truth;
 import io.headgate.importer.nginx.LookupTable.Row;
+import io.headgate.importer.nginx.LookupTable.TableFile;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxValues;
 import io.headgate.importer.output.OutputTable.Match;
@@ -12,8 +13,10 @@ import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
 import java.net.Inet4Address;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -88,8 +91,33 @@ record MapBlock(String key, LookupTable table, Set<String> variables) {
                 0, matchesHosts ? wildcards : asPatterns(wildcards, source -> translation.regex(map, source, true)));
         return new MapBlock(
                 map.arg(0),
-                new LookupTable(matchesHosts ? Match.HOST : Match.EXACT, /* ignoresCase= */ true, rows, otherwise),
+                new LookupTable(
+                        matchesHosts ? Match.HOST : Match.EXACT, /* ignoresCase= */ true, rows, otherwise, file(map)),
                 variables);
+    }
+
+    /** Returns the largest included file with nothing but fixed rows, if it has no key twice. */
+    private static @Nullable TableFile file(NginxDirective block) {
+        Map<Path, List<NginxDirective>> byFile = new LinkedHashMap<>();
+        block.children()
+                .forEach(row -> row.tableFile()
+                        .ifPresent(file -> byFile.computeIfAbsent(file, _ -> new ArrayList<>())
+                                .add(row)));
+        Map.Entry<Path, List<NginxDirective>> largest = byFile.entrySet().stream()
+                .max(Comparator.comparingInt(file -> file.getValue().size()))
+                .orElse(null);
+        if (largest == null) {
+            return null;
+        }
+        Map<String, ValueTemplate> rows = new HashMap<>();
+        for (NginxDirective row : largest.getValue()) {
+            // The table has an address as a network.
+            String key = block.name().equals("geo") && !row.name().contains("/")
+                    ? row.name() + (row.name().contains(":") ? "/128" : "/32")
+                    : row.name();
+            rows.put(key, ValueTemplate.literal(row.arg(0)));
+        }
+        return rows.size() == largest.getValue().size() ? new TableFile(largest.getKey(), rows) : null;
     }
 
     private static boolean isForHost(Row row) {
@@ -164,7 +192,8 @@ record MapBlock(String key, LookupTable table, Set<String> variables) {
         networks.forEach((network, value) -> rows.add(Row.of(network, ValueTemplate.literal(value))));
         return new MapBlock(
                 geo.args().size() > 1 ? geo.arg(0).toLowerCase(Locale.ROOT) : "$remote_addr",
-                new LookupTable(Match.NETWORK, /* ignoresCase= */ false, rows, ValueTemplate.literal(otherwise)),
+                new LookupTable(
+                        Match.NETWORK, /* ignoresCase= */ false, rows, ValueTemplate.literal(otherwise), file(geo)),
                 Set.of());
     }
 

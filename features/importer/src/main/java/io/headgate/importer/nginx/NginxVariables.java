@@ -176,7 +176,7 @@ final class NginxVariables {
             case "is_args$args", "is_args$query_string" -> RequestTarget.withMark(args);
             case "request" -> expand("$request_method $request_uri $server_protocol");
             case "binary_remote_addr" ->
-                directive.name().startsWith("limit_")
+                directive.name().matches("limit_\\w+|set")
                         ? ValueTemplate.variable("client")
                         : PathCaptures.unknown("$" + name);
             case "ssl_early_data" -> ValueTemplate.EMPTY;

@@ -166,7 +166,7 @@ final class ProxyPass {
         replacedRequests();
         OutputMap split = split();
         if (pass.use().arg(0).contains("$")
-                && request.expand(pass, pass.arg(0)).toString().matches("(?i)(https?://)?")) {
+                && request.expand(pass, pass.arg(0)).toString().matches("(?is)(https?://([:/].*)?)?(\\$\\{uri})?")) {
             // A map has no destination for the request.
             return route.putAll(LocationTranslator.respond(500));
         }

@@ -171,7 +171,7 @@ final class ResponseFilters {
         Object earlier = added.get(name);
         if (earlier == null) {
             added.put(name, value);
-        } else if (earlier instanceof String text && !name.equals("set-cookie")) {
+        } else if (earlier instanceof String text && value.isLiteral() && !name.equals("set-cookie")) {
             added.put(name, ValueTemplate.literal(text + ", ").plus(value));
         } else {
             OutputMap rule = OutputMap.of("match", OutputMap.of("path", "/"));

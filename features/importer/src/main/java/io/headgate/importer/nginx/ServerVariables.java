@@ -52,11 +52,10 @@ final class ServerVariables {
         scriptReadsTarget = scope.own("if").stream()
                         .anyMatch(test -> IfConditions.words(test).size() == 2)
                 || sources(scope.own("if").stream()
-                                .flatMap(test ->
-                                        IfConditions.words(test).stream().limit(1))
+                                .flatMap(test -> IfConditions.words(test).stream())
                                 .flatMap(NginxVariables::names))
                         .stream()
-                        .anyMatch(name -> !sets(name)
+                        .anyMatch(name -> (!sets(name) || name.equals("args"))
                                 && translation.table(name).isEmpty()
                                 && !UNAFFECTED_BY_REWRITES.matcher(name).matches());
     }

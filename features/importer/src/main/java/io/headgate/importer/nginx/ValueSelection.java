@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ValueSelection {
     /** Leaves room below Headgate's limit for the maps that use the value. */
-    private static final int MAX_DEPTH = 12;
+    private static final int MAX_DEPTH = 32;
 
     /** Variables that stand for the listener, or whose few values are better tested by routes. */
     private static final Set<String> BRANCHING = Set.of("scheme", "port", "protocol", "client-certificate.verify");
@@ -79,7 +79,10 @@ final class ValueSelection {
         isNegated = operator.startsWith("!");
         if (operator.matches("!?~\\*?")) {
             regex = request.server.translation.regex(test, words.get(2), operator.endsWith("*"));
-            return !isPath || regex.matches(known) == Truth.DEPENDS;
+            // If the expression does not match, its named groups keep their earlier values.
+            boolean hasNewNames = regex.whole().names().keySet().stream()
+                    .noneMatch(name -> request.variables.containsKey(name.toLowerCase(Locale.ROOT)));
+            return hasNewNames && (!isPath || regex.matches(known) == Truth.DEPENDS);
         }
         ValueTemplate other = request.expand(test, words.get(2));
         texts.add(other.text());

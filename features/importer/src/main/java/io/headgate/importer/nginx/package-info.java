@@ -7,6 +7,8 @@
  * step depends on the request, {@link io.headgate.importer.match.BranchExplorer} follows both outcomes, and each
  * way through the steps becomes a route.
  *
+ * <p>A step that only selects a value does not branch. {@code Lookups} gives it a placeholder, which becomes a map.
+ *
  * <p>Two things take more than one route: a {@code FileCheck}, and a step that tests a path which a rewrite has built
  * from captures. There the request is redirected internally, and {@code Continuations} translates the remaining steps.
  *
@@ -14,7 +16,8 @@
  *   <caption>The steps and their classes</caption>
  *   <tr><td>listen, server_name<td>{@code NginxListeners}, {@code NginxHosts}
  *   <tr><td>location<td>{@code ServerTranslator}, {@code LocationTranslator}
- *   <tr><td>rewrite, return, if, set, map<td>{@code RewriteScript}, {@code IfConditions}, {@code NginxVariables}
+ *   <tr><td>rewrite, return, if<td>{@code RewriteScript}, {@code IfConditions}, {@code DeferredIfs}
+ *   <tr><td>variables, map, geo<td>{@code NginxVariables}, {@code MapBlock}, {@code ValueSelection}
  *   <tr><td>allow, deny, authentication<td>{@code NginxAccess}, {@code NginxAuthentication}
  *   <tr><td>the response<td>{@code ProxyPass}, {@code CgiPass}, {@code StaticContent}, {@code ResponseFilters}
  * </table>

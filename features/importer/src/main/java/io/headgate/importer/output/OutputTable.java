@@ -1,9 +1,11 @@
 package io.headgate.importer.output;
 
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds one entry of {@code maps}, for {@link OutputConfig#addMap}. Of several rows for one key, the first counts.
@@ -28,6 +30,7 @@ public final class OutputTable {
     private final Map<String, ValueTemplate> patterns = new LinkedHashMap<>();
     private Match match = Match.EXACT;
     private boolean ignoresCase;
+    private @Nullable Path file;
     private ValueTemplate otherwise = ValueTemplate.EMPTY;
 
     public OutputTable(ValueTemplate key) {
@@ -56,6 +59,12 @@ public final class OutputTable {
         return this;
     }
 
+    /** Names a file with further entries. */
+    public OutputTable file(Path path) {
+        file = path;
+        return this;
+    }
+
     public OutputTable otherwise(ValueTemplate value) {
         otherwise = value;
         return this;
@@ -66,8 +75,11 @@ public final class OutputTable {
         if (match != Match.EXACT) {
             map.put("match", match.name().toLowerCase(Locale.ROOT));
         }
-        if (ignoresCase && !entries.isEmpty()) {
+        if (ignoresCase && (!entries.isEmpty() || file != null)) {
             map.put("ignore-case", true);
+        }
+        if (file != null) {
+            map.put("file", file.toString());
         }
         var seen = new HashSet<String>();
         entries.forEach((text, value) -> {

@@ -107,16 +107,6 @@ final class NginxContentTest {
     }
 
     @Test
-    void expiresByTypeBecomesRoutesByExtension() throws IOException {
-        ImportResult result = imported("""
-                map $sent_http_content_type $lifetime { default off; text/css 7d; }
-                server { root /srv; expires $lifetime; }
-                """);
-        assertThat(result.findings()).extracting(Finding::verdict).doesNotContain(Verdict.UNSUPPORTED);
-        assertThat(result.yaml()).containsOnlyOnce("expires: ").contains("\\.(?:css)");
-    }
-
-    @Test
     void expiresDiffersOnlyForTheResponsesOfAnEndpoint() throws IOException {
         assertThat(imported("server { root /srv; expires 1h; }").findings().toString())
                 .doesNotContain("no-store");

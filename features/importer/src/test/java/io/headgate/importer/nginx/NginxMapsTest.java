@@ -58,6 +58,23 @@ final class NginxMapsTest {
     }
 
     @Test
+    void anIncludedTableStaysInItsFileUnlessItHasVariables() throws IOException {
+        Files.writeString(directory.resolve("fixed.map"), "# Old pages\r\n/a /b;\r\n\"/c d\" /e; # rare\r\n");
+        Files.writeString(directory.resolve("other.map"), "/f /g;\n/h /i;\n/j /$host;\n");
+        Files.writeString(directory.resolve("office.geo"), "10.0.0.0/8 1;\n192.0.2.1 1;\n");
+        ImportResult result = imported("""
+                map $request_uri $moved { include *.map; }
+                geo $office { include office.geo; }
+                location / { if ($office) { return 204; } return 301 $moved; }
+                """);
+
+        assertThat(output(result))
+                .contains("fixed.map", "office.geo", "/f: /g")
+                .doesNotContain("/a: /b", "other.map", "192.0.2.1");
+        assertThat(result.problems()).isEmpty();
+    }
+
+    @Test
     void independentMapsAndConditionsLeaveOneRoute() throws IOException {
         ImportResult result = imported("""
                 %s
@@ -82,7 +99,7 @@ final class NginxMapsTest {
 
         assertThat(output(result))
                 .containsOnlyOnce("pool:")
-                .containsOnlyOnce("x-a")
+                .containsOnlyOnce("x-a:")
                 .contains("{ match: { method: [GET] }, success: { add: { x-get: \"1\" } } }");
     }
 
@@ -123,7 +140,9 @@ final class NginxMapsTest {
                 server { location / { proxy_pass http://$app; proxy_set_header Host $host; } }
                 """);
 
-        assertThat(output(result)).contains("split: { next: 50, stable: 9950 }").doesNotContain("pool:");
+        assertThat(output(result))
+                .contains("split: { next-80: 50, stable-80: 9950 }")
+                .doesNotContain("pool:");
         assertThat(reported(result, Verdict.DIFFERS)).contains("split_clients $remote_addr $app");
     }
 

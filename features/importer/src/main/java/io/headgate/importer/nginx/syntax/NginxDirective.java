@@ -2,9 +2,11 @@ package io.headgate.importer.nginx.syntax;
 
 import io.headgate.importer.source.Ledger;
 import io.headgate.importer.source.SourceException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A directive with its arguments, its block and its entry in the ledger. Compared by identity. */
 public final class NginxDirective {
@@ -12,6 +14,7 @@ public final class NginxDirective {
     private final List<String> args;
     private final List<NginxDirective> children;
     private final Ledger.Entry entry;
+    private @Nullable Path tableFile;
 
     public NginxDirective(String name, List<String> args, List<NginxDirective> children, Ledger.Entry entry) {
         this.name = name;
@@ -64,6 +67,15 @@ public final class NginxDirective {
     /** Returns the directives of the block at every depth. */
     public Stream<NginxDirective> descendants() {
         return children.stream().flatMap(child -> Stream.concat(Stream.of(child), child.descendants()));
+    }
+
+    /** Returns the included file that has this row of a table, if Headgate can read that file as a map's. */
+    public Optional<Path> tableFile() {
+        return Optional.ofNullable(tableFile);
+    }
+
+    void setTableFile(Path file) {
+        tableFile = file;
     }
 
     public Ledger.Entry entry() {

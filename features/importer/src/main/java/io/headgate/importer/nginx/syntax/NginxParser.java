@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,12 @@ public final class NginxParser {
 
     /** Blocks whose lines are data. They share the block's entry in the ledger. */
     private static final Set<String> TABLES = Set.of("map", "geo", "types", "split_clients", "charset_map");
+
+    private static final String PLAIN_WORD = "(?:[!-~&&[^\\\\$;#\"'{}]]++|\"[ -~&&[^\\\\$\"]]*+\")";
+
+    /** A line that nginx and a map file of Headgate read alike: a fixed key and value, or a comment. */
+    private static final Pattern PLAIN_ROW = Pattern.compile("[ \\t]*+(?:(?!\"?(?:~|default\\b|include\\b))"
+            + PLAIN_WORD + "[ \\t]++" + PLAIN_WORD + ";[ \\t]*+)?(?:#[\\t -~]*)?");
 
     private static final Set<String> SITE_DIRECTORIES = Set.of("sites-available", "sites-enabled", "conf.d", "http.d");
     private static final List<String> USUAL_PREFIXES = List.of("/etc/nginx/", "/usr/local/nginx/conf/");
@@ -127,8 +134,15 @@ public final class NginxParser {
         List<NginxDirective> directives = new ArrayList<>();
         for (Path path : found) {
             int depth = nesting.includes() + 1;
-            var tokens = new NginxTokenizer(path.toString(), files.include(path, at, depth));
-            directives.addAll(block(tokens, null, new Nesting(depth, nesting.blocks(), nesting.shared())));
+            String text = files.include(path, at, depth);
+            List<NginxDirective> included = block(
+                    new NginxTokenizer(path.toString(), text),
+                    null,
+                    new Nesting(depth, nesting.blocks(), nesting.shared()));
+            if (nesting.shared() != null && text.lines().allMatch(PLAIN_ROW.asMatchPredicate())) {
+                included.forEach(row -> row.setTableFile(path.toAbsolutePath().normalize()));
+            }
+            directives.addAll(included);
         }
         if (found.isEmpty() && SourceFiles.isGlob(pattern)) {
             include.entry().differs("No file on this machine matches the pattern, so nothing is included.");
