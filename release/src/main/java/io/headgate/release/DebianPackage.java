@@ -43,6 +43,7 @@ record DebianPackage(ReleaseInputs release, String maintainer) {
                 // Templates that postinst copies to /etc. As conffiles, any change would stop upgrades at a prompt.
                 .put("etc/headgate", new PackageTree.Entry.Folder(0755, /* owner= */ 0))
                 .file("usr/share/headgate/default", sources.resolve("default"))
+                .file("usr/share/headgate/logrotate", sources.resolve("logrotate"))
                 .file("usr/share/headgate/headgate.yaml", release.source("release/headgate.yaml"))
                 .file("usr/share/doc/headgate/copyright", sources.resolve("copyright"));
         for (var entry : documents.entries().entrySet()) {
@@ -77,7 +78,7 @@ record DebianPackage(ReleaseInputs release, String maintainer) {
                 Maintainer: %s
                 Installed-Size: %d
                 Depends: libc6 (>= %s), %s
-                Recommends: ca-certificates
+                Recommends: ca-certificates, logrotate
                 Suggests: nftables, conntrack
                 Section: net
                 Priority: optional

@@ -129,6 +129,7 @@ final class DebianPackageTest {
             machine.run("dpkg --install \"$1\"", first).ok();
             assertThat(machine.run("cat /tmp/headgate.log").ok()).isEqualTo("--make-cache\n");
             assertThat(machine.run("cat /tmp/systemctl.log").ok()).contains("start headgate.service");
+            assertThat(machine.run("cat /etc/logrotate.d/headgate").ok()).contains("--signal=USR1");
             assertThat(machine.run("systemd-analyze verify " + UNIT).ok()).isEmpty();
             assertThat(machine.run("dpkg-query --show --showformat '${Maintainer}' headgate")
                             .ok())

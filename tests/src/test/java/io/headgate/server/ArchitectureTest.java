@@ -230,6 +230,8 @@ class ArchitectureTest {
                 // Readers of a socket, a watch or a pipe.
                 "AdminServer|HandoverRequestListener|PeerQueryServer|PrivateMemberSocket",
                 "BufferedWatch|StoreWatches|ExecPlugin|ScalingCommandRun",
+                // Writers that may block for good, which a supervised task replaces.
+                "LogWriterPool",
                 // Work whose result goes to its caller.
                 "DnsNode|HashingPool|KafkaWorker|PeerQueryCall|PrivateMemberClient|StoreMember",
                 "PublishHandler|HttpSubscriberClient|UrlSender");

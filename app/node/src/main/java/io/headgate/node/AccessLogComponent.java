@@ -5,21 +5,21 @@ import io.headgate.component.NodeComponent;
 import io.headgate.component.StatusRows;
 import io.headgate.configuration.model.AccessLogConfig;
 import io.headgate.configuration.model.Configuration;
+import io.headgate.node.accesslog.OpenLogs;
+import io.headgate.node.status.AccessLogDestinationRow;
 import io.headgate.node.status.AccessLogRow;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.route.ProxySnapshot;
 import java.io.IOException;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Opens the access log for each configuration, and directs the proxy's log lines to it. */
+/** Opens the access logs of each configuration, and directs the proxy's log lines to them. */
 final class AccessLogComponent implements NodeComponent {
     private final Proxy proxy;
     private final TaskSupervisor tasks;
-    /** Shared by successive files, so that a reload does not reset it. */
-    private final LongAdder droppedLines = new LongAdder();
-    /** Written by the lifecycle methods, and read by {@link #report} on any thread. */
-    private volatile @Nullable AccessLogFile active;
+    /** Null until a configuration has a log. Written by the lifecycle methods, and read on any thread. */
+    private volatile @Nullable OpenLogs logs;
 
     AccessLogComponent(Proxy proxy, TaskSupervisor tasks) {
         this.proxy = proxy;
@@ -28,25 +28,16 @@ final class AccessLogComponent implements NodeComponent {
 
     @Override
     public Change prepare(Configuration next, ProxySnapshot snapshot) throws IOException {
-        AccessLogFile previous = active;
-        AccessLogFile log = open(next.accessLog());
-        return new Change() {
-            @Override
-            public void commit() {
-                active = log;
-                proxy.logTo(log);
-                if (previous != null && previous != log) {
-                    previous.close();
-                }
+        AccessLogConfig wanted = next.accessLog();
+        OpenLogs open = logs;
+        if (open == null) {
+            if (wanted == null) {
+                return Change.NONE;
             }
-
-            @Override
-            public void abort() {
-                if (log != null && log != active) {
-                    log.close();
-                }
-            }
-        };
+            open = new OpenLogs(proxy, tasks);
+            logs = open;
+        }
+        return open.prepare(wanted, snapshot.revision());
     }
 
     @Override
@@ -54,30 +45,53 @@ final class AccessLogComponent implements NodeComponent {
         return Change.NONE;
     }
 
-    /** Reopens the file, because it may have been rotated, unless the open one is blocked by its reader. */
-    private @Nullable AccessLogFile open(@Nullable AccessLogConfig wanted) throws IOException {
-        AccessLogFile current = active;
-        if (wanted == null) {
-            return null;
+    /** Opens all log files again, after a rotation. Any thread; does not wait. */
+    void reopen() {
+        OpenLogs open = logs;
+        if (open != null) {
+            open.reopen();
         }
-        return current != null && current.isReusableFor(wanted)
-                ? current
-                : AccessLogFile.open(wanted, droppedLines, tasks);
+    }
+
+    /** The signal of a rotation during the handover has gone to the old process. */
+    @Override
+    public void takeOver() {
+        reopen();
+    }
+
+    /** From now on signals go to the new process. */
+    @Override
+    public void release() {
+        OpenLogs open = logs;
+        if (open != null) {
+            open.followRotations();
+        }
+    }
+
+    @Override
+    public void maintain() {
+        OpenLogs open = logs;
+        if (open != null) {
+            open.reportProblems();
+        }
     }
 
     @Override
     public void report(StatusRows status) {
-        status.put(AccessLogRow.RELATION, active == null ? null : new AccessLogRow(droppedLines.sum()));
+        OpenLogs open = logs;
+        List<AccessLogDestinationRow> rows = open == null ? List.of() : open.status();
+        status.put(
+                AccessLogRow.RELATION, open == null || rows.isEmpty() ? null : new AccessLogRow(open.droppedLines()));
+        status.putAll(AccessLogDestinationRow.RELATION, rows);
     }
 
-    /** Writes all pending lines and closes the file. */
+    /** Writes all pending lines and closes the files. */
     @Override
     public void close() {
-        AccessLogFile current = active;
-        active = null;
-        if (current != null) {
-            proxy.logTo(null);
-            current.close();
+        OpenLogs open = logs;
+        logs = null;
+        if (open != null) {
+            open.close();
         }
     }
 }

@@ -2,6 +2,7 @@ package io.headgate.node;
 
 import io.headgate.autoscale.Autoscaler;
 import io.headgate.base.task.TaskSupervisor;
+import io.headgate.component.NodeComponent;
 import io.headgate.component.NodeContext;
 import io.headgate.component.OutboundProxyComponent;
 import io.headgate.component.config.EmbeddedMember;
@@ -192,6 +193,7 @@ public final class NodeRuntime {
             settings.transport().fallbackWarning().ifPresent(text -> events.publish(NodeEvent.Kind.PROBLEM, text));
             // Not in the list of ServingNode, because a successor warms up before that exists.
             serving.components().add(warmUp);
+            Signals.on("USR1", () -> reopenLogs(serving));
             shutdown.beforeHalt(autoscaler::killReplicas);
             if (shared != null) {
                 autoscaler.lookBy(shared::pollNow);
@@ -241,6 +243,15 @@ public final class NodeRuntime {
             drain(configuration.inForce(), serving, isReplaced);
         }
         return CommandLine.ExitCode.OK;
+    }
+
+    /** Opens the access logs again, after a rotation. Any thread; does not wait. */
+    private static void reopenLogs(ServingNode node) {
+        for (NodeComponent component : node.components()) {
+            if (component instanceof AccessLogComponent logs) {
+                logs.reopen();
+            }
+        }
     }
 
     private SharedConfigSource sharedSource(NodeConfigWatcher nodeFile, boolean isSuccessor) {
@@ -470,7 +481,11 @@ public final class NodeRuntime {
                     case LEAVE -> {
                         return true;
                     }
-                    case RELOAD -> maintenance.add(() -> reload(configuration, node));
+                    case RELOAD -> {
+                        // Whether or not the configuration turns out to be valid.
+                        reopenLogs(node);
+                        maintenance.add(() -> reload(configuration, node));
+                    }
                     case FOLLOW ->
                         maintenance.add(() -> {
                             if (shared != null && shared.hasNext()) {

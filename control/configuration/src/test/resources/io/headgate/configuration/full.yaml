@@ -30,7 +30,11 @@ admin:
       session-lifetime: 8h
       roles: { read: { groups: [staff] }, operate: { groups: [on-call] }, admin: { groups: [platform] } }
 sql: { bind: "127.0.0.1:5433", cert: shop.pem, key: shop.key, client-ca: shop.pem, connections: 100 }
-access-log: { path: "-" }
+access-log:
+  - { path: "-" }
+  - syslog: { address: "127.0.0.1:514", facility: local3, severity: notice, tag: shop, hostname: false }
+    format: { template: '{"client":"${client}","status":${status}}', escape: json }
+    if: { template: "${header.x-debug}" }
 outbound-proxy:
   url: http://squid.corp.example:3128
   user: headgate

@@ -11,6 +11,7 @@ import io.headgate.fleet.secrets.SealingKeyStatus;
 import io.headgate.kubernetes.node.KubernetesRow;
 import io.headgate.node.sites.SiteStatusRow;
 import io.headgate.node.sql.SqlRow;
+import io.headgate.node.status.AccessLogDestinationRow;
 import io.headgate.node.status.AccessLogRow;
 import io.headgate.node.status.ConsoleRow;
 import io.headgate.node.status.NodeStatus;
@@ -190,6 +191,7 @@ final class MetricsTest {
                                 List.of()));
                 status.put(WarmUpRow.RELATION, new WarmUpRow("finished", 9.5, 1, List.of("http")));
                 status.put(AccessLogRow.RELATION, new AccessLogRow(0));
+                status.putAll(AccessLogDestinationRow.RELATION, List.of(new AccessLogDestinationRow("-", 1, 0, null)));
                 status.put(ConsoleRow.RELATION, new ConsoleRow(1, 2));
                 status.put(SqlRow.RELATION, new SqlRow("127.0.0.1:5432", /* isTls= */ false, 1, 2, 0, 3, 1, 4));
             }

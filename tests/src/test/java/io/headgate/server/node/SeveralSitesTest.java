@@ -201,7 +201,8 @@ class SeveralSitesTest {
     @Test
     void aNodeThatRejectsARevisionAppliesItsDrainsAlsoAfterARestart() throws Exception {
         start(EAST_1, store.endpoint).await("ready: ");
-        apply("access-log: { path: missing/access.log }");
+        Files.createDirectories(directory.resolve(EAST_1).resolve("taken.log"));
+        apply("access-log: { path: taken.log }");
         run("drain", "site", "east");
         awaitAnswer(EAST_1, "www", WEST_1);
 
@@ -218,6 +219,7 @@ class SeveralSitesTest {
             Files.createDirectories(directory.resolve(address).resolve("logs"));
             start(address, store.endpoint).await("ready: ");
         }
+        Files.createDirectories(directory.resolve(EAST_2).resolve("logs/access.log"));
         start(EAST_2, store.endpoint).await("access.log");
         awaitAnswer(WEST_1, "www", EAST_1);
 

@@ -4,6 +4,7 @@ import io.headgate.balance.BalanceEvent;
 import io.headgate.balance.EndpointHealth;
 import io.headgate.handover.InheritedSockets;
 import io.headgate.proxy.accesslog.AccessLog;
+import io.headgate.proxy.accesslog.AccessLogPlan;
 import io.headgate.proxy.accesslog.ExchangeObserver;
 import io.headgate.proxy.exchange.OutboundRequest;
 import io.headgate.proxy.filter.SharedResources;
@@ -431,12 +432,22 @@ public final class Proxy implements AutoCloseable {
         pools.checkPassed(endpoint.pool(), endpoint.id(), startNanos);
     }
 
+    /** Logs every request to {@code log} as JSON. */
+    public void logTo(AccessLog log) {
+        logBy(AccessLogPlan.json(log));
+    }
+
     /**
-     * Switches to the access log {@code log}; null disables logging. Buffered lines have been flushed to the previous
-     * log when this returns.
+     * Switches to the access logs of {@code plan}; null disables logging. Buffered lines have been flushed to the
+     * previous logs when this returns.
      */
-    public synchronized void logTo(@Nullable AccessLog log) {
-        onEachWorker(worker -> worker.logTo(log));
+    public synchronized void logBy(@Nullable AccessLogPlan plan) {
+        onEachWorker(worker -> worker.logBy(plan));
+    }
+
+    /** Switches to {@code plan} together with the snapshot of that revision, unless {@link #logBy} comes first. */
+    public synchronized void logFrom(long revision, @Nullable AccessLogPlan plan) {
+        onEachWorker(worker -> worker.logFrom(revision, plan));
     }
 
     /** Sets the observer of completed requests. */

@@ -29,6 +29,7 @@ import io.headgate.process.GracefulShutdown;
 import io.headgate.process.LibraryLog;
 import io.headgate.process.MaintenanceThread;
 import io.headgate.process.ServiceLoaderWarmup;
+import io.headgate.process.Signals;
 import io.headgate.process.ThreadPriorities;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.telemetry.EventLog;
@@ -137,6 +138,8 @@ public final class RunCommand {
     }
 
     private int call() throws InterruptedException {
+        // The signal of a log rotation must not end a node that has no logs yet, or a witness.
+        Signals.on("USR1", () -> {});
         ServiceLoaderWarmup.readJars();
         ParseResult given = spec.commandLine().getParseResult();
         boolean isController = KubernetesOptions.isEnabled(spec);

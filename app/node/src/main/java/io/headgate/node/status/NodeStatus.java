@@ -254,6 +254,10 @@ public record NodeStatus(
                             "writers", "The writer that this node follows for each data store.", WriterRow.RELATION),
                     reportedRows("drills", "Drill plans whose readiness has been checked.", ReadinessStatus.RELATION),
                     reportedPart("accessLog", "Access log status; null if there is no log.", AccessLogRow.RELATION),
+                    reportedRows(
+                            "accessLogs",
+                            "Files and syslog servers that access logs are written to.",
+                            AccessLogDestinationRow.RELATION),
                     reportedPart("dns", "DNS server status; null if the node serves no DNS.", DnsRow.RELATION),
                     reportedPart("sql", "SQL listener status; null if the node has no SQL listener.", SqlRow.RELATION),
                     reportedPart(

@@ -6,6 +6,8 @@ import io.headgate.configuration.compile.SnapshotCompiler;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.limit.SecretHash;
 import io.headgate.proxy.Proxy;
+import io.headgate.proxy.accesslog.AccessLogPlan;
+import io.headgate.proxy.accesslog.LogTemplate;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.stats.ProxyStats;
 import io.headgate.ratelimit.RateLimits;
@@ -50,7 +52,9 @@ final class PrivateProxy {
         // Every node has this observer, and compiled code relies on its class.
         proxy.observeExchanges(new RequestRecorder());
         if (features.contains(WarmUpFeature.ACCESS_LOG)) {
-            proxy.logTo(_ -> {});
+            proxy.logBy(AccessLogPlan.of(List.of(
+                    new AccessLogPlan.Log(_ -> {}, /* format= */ null, /* condition= */ null, /* syslog= */ null),
+                    new AccessLogPlan.Log(_ -> {}, LogTemplate.COMBINED, /* condition= */ null, /* syslog= */ null))));
         }
         serve(WarmUpConfig.Upstreams.UNKNOWN);
         int http = proxy.localAddress(WarmUpConfig.HTTP).getPort();

@@ -213,7 +213,7 @@ public record NodeFile(
             AdminConfig admin = top.read("admin", value -> value.object(its -> TopLevelReader.admin(its, files)));
             // Read again when it has taken its place in the configuration; here for what is wrong with it.
             top.read("sql", value -> value.object(section -> SqlConfigReader.read(section, files, admin)));
-            top.read("access-log", value -> value.object(section -> TopLevelReader.accessLog(section, files)));
+            top.read("access-log", TopLevelReader.accessLogs(files)::logs);
             top.read(
                     "dns",
                     value -> value.object(section -> section.require("bind", all -> all.list(AddressReader::bind))));

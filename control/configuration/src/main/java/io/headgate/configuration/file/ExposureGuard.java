@@ -25,10 +25,16 @@ public final class ExposureGuard {
     private final ExposurePolicy policy;
     private final List<Exposed> exposed = new ArrayList<>();
     private final Set<Path> secrets;
+    private final LogFileGuard logs;
 
     public ExposureGuard(ExposurePolicy policy) {
         this.policy = policy;
         secrets = new LinkedHashSet<>(policy.secrets());
+        logs = new LogFileGuard(policy);
+    }
+
+    public LogFileGuard logs() {
+        return logs;
     }
 
     public ExposurePolicy policy() {
@@ -104,6 +110,7 @@ public final class ExposureGuard {
 
     /** Records an error at each exposed file that is a secret, and at each directory that contains one. */
     public void rejectSecrets() {
+        logs.rejectInputs(secrets);
         if (exposed.isEmpty()) {
             return;
         }
@@ -152,7 +159,7 @@ public final class ExposureGuard {
     }
 
     /** A path that cannot be resolved cannot be opened either, so it is compared as it is written. */
-    private static Path resolved(Path path) {
+    static Path resolved(Path path) {
         Path absolute = path.toAbsolutePath();
         try {
             return AllowedDirectories.real(absolute);

@@ -102,6 +102,7 @@ final class HostReader {
         });
         section.notHere("unknown key. To serve a directory, add a route with files: DIRECTORY", "root");
         var tlsConfig = section.read("tls", tls::read);
+        section.has("access-log"); // AccessLogReader reads it.
         var order = section.word("route-order", HostConfig.DEFAULT_ROUTE_ORDER, RouteOrder.values());
         var strictPaths = PathStrictness.of(section.flag("strict-paths", false));
         var routes = routes(section, entry, on, order, follows);

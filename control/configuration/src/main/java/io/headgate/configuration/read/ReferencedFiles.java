@@ -4,6 +4,7 @@ import io.headgate.configuration.file.AllowedDirectories;
 import io.headgate.configuration.file.ExposureGuard;
 import io.headgate.configuration.file.ExposurePolicy;
 import io.headgate.configuration.file.FileStamp;
+import io.headgate.configuration.model.AccessLogConfig.Destination;
 import io.headgate.configuration.model.ListenerConfig.Certificate;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.SourcePosition;
@@ -120,23 +121,28 @@ public record ReferencedFiles(
 
     private static final TextRule ARGUMENT = new TextRule(Pattern.compile("[^\\x00]*"), 4_096, "text");
 
-    /** A file to append to: its folder exists and it is not itself a folder. */
-    @Nullable
-    Path writable(YamlValue value) {
-        Path path = path(value);
+    /** Reads the name of an access log. The node creates its directory if necessary. */
+    Destination.@Nullable File logFile(YamlValue value, boolean isJson) {
+        Path path = writable(value);
+        if (path == null || !isFromOthers || exposure.logs().isInNodeFile(value)) {
+            return path == null ? null : new Destination.File(path, /* isConfined= */ false);
+        }
+        boolean isConfined = bounds != null;
+        Path real = exposure.logs().allow(path, value, isJson, isConfined);
+        return real == null ? null : new Destination.File(isConfined ? real : path, isConfined);
+    }
+
+    private @Nullable Path writable(YamlValue value) {
+        Path path = confined(value);
         if (path == null) {
             return null;
         }
         Path parent = path.getParent();
-        if (parent == null || !Files.isDirectory(parent)) {
-            String problem = "the directory of " + path + " does not exist.";
-            if (missing == Missing.REFUSED) {
-                return value.error(Kind.FILE, problem + " Create it first.");
-            }
-            value.warning(Kind.FILE, problem + " It must exist on every node.");
+        if (parent != null && !Files.isDirectory(parent)) {
+            value.warning(Kind.FILE, "the directory of " + path + " does not exist. Headgate will try to create it.");
             return path;
         }
-        if (Files.isDirectory(path)) {
+        if (parent == null || Files.isDirectory(path)) {
             return value.error(Kind.FILE, path + " is a directory (expected: a file, or - for standard output)");
         }
         if (!Files.isWritable(Files.exists(path) ? path : parent)) {
@@ -407,8 +413,17 @@ public record ReferencedFiles(
         return file.isFile() && file.canExecute();
     }
 
-    /** Resolves a name that {@code node.files} applies to. */
+    /** Resolves the name of a file that the node reads or runs. */
     private @Nullable Path path(YamlValue value) {
+        Path path = confined(value);
+        if (path != null) {
+            exposure.logs().addInput(path);
+        }
+        return path;
+    }
+
+    /** Resolves a name that {@code node.files} applies to. */
+    private @Nullable Path confined(YamlValue value) {
         Path path = resolve(value);
         return path == null || bounds == null || bounds.hold(path, value.at())
                 ? path

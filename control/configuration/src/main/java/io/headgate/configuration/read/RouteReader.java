@@ -70,6 +70,7 @@ final class RouteReader {
         ActionReader.ACTION_KEYS.forEach(section::has);
         section.has("limits");
         section.has("cost");
+        section.has("access-log"); // AccessLogReader reads it.
         var follows = follows(section);
         ActionReader.FORWARDING_KEYS.forEach(section::has);
         section.notHere("unknown key. To serve a directory, write files: DIRECTORY", "root", "alias");

@@ -1,5 +1,6 @@
 package io.headgate.configuration.read;
 
+import io.headgate.configuration.accesslog.AccessLogReader;
 import io.headgate.configuration.auth.ConsoleReader;
 import io.headgate.configuration.auth.OidcPathValidator;
 import io.headgate.configuration.auth.PublicIssuerValidator;
@@ -9,7 +10,6 @@ import io.headgate.configuration.filter.auth.AuthValidator;
 import io.headgate.configuration.identity.IdentityValidator;
 import io.headgate.configuration.limits.LimitUseValidator;
 import io.headgate.configuration.limits.PoolQuotaValidator;
-import io.headgate.configuration.model.AccessLogConfig;
 import io.headgate.configuration.model.AdminConfig;
 import io.headgate.configuration.model.AdminRole;
 import io.headgate.configuration.model.Configuration;
@@ -94,7 +94,7 @@ public final class TopLevelReader {
         var maps = new DnsMapReader(sites, files).read(top.find("dns"));
         var admin = top.read("admin", value -> value.object(section -> admin(section, files)));
         var sql = top.read("sql", value -> value.object(section -> SqlConfigReader.read(section, files, admin)));
-        var accessLog = top.read("access-log", value -> value.object(section -> accessLog(section, files)));
+        top.has(AccessLogReader.KEY);
         var outboundProxy = OutboundProxyReader.read(top, files);
         var announce = top.duration("announce", Configuration.DEFAULT_ANNOUNCE, Configuration.ANNOUNCE);
         var drain = top.duration("drain", Configuration.DEFAULT_DRAIN, Configuration.DRAIN);
@@ -116,6 +116,7 @@ public final class TopLevelReader {
                         new HostTlsReader(objects.names(ObjectKind.ISSUERS), clientAuth),
                         files)
                 .read(hostNames);
+        var accessLog = accessLogs(files).read(top, hostNames, hostConfigs);
         var dns = top.read("dns", value -> value.object(new DnsConfigReader(maps, hostConfigs, files, scope)::read));
         var authenticators = named.all(ObjectKind.AUTHENTICATORS);
         var users =
@@ -243,17 +244,9 @@ public final class TopLevelReader {
         });
     }
 
-    /** The section {@code access-log}, as {@link #admin}. */
-    public static @Nullable AccessLogConfig accessLog(YamlSection section, ReferencedFiles files) {
-        YamlValue path = section.require("path", value -> value);
-        if (path == null) {
-            return null;
-        }
-        if (path.isWord("-")) {
-            return new AccessLogConfig.StandardOutput(section.at());
-        }
-        var file = files.writable(path);
-        return file == null ? null : new AccessLogConfig.File(section.at(), file);
+    /** Returns the reader of {@code access-log}, which a node file may have too. */
+    public static AccessLogReader accessLogs(ReferencedFiles files) {
+        return new AccessLogReader(files::logFile, value -> AddressReader.endpoint(value, files));
     }
 
     /** Names of listeners that take no requests for hosts, with what they speak. */

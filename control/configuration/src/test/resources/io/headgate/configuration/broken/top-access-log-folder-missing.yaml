@@ -9,4 +9,4 @@ hosts:
 pools:
   api:
     endpoints: ["127.0.0.1:9000"]
-#> 1:21 access-log.path: the directory of FOLDER/no/such/folder/log does not exist. Create it first.
+#> 1:21 access-log.path: warning: the directory of FOLDER/no/such/folder/log does not exist. Headgate will try to create it.

@@ -2,6 +2,8 @@ package io.headgate.proxy.accesslog;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.headgate.http.HeaderId;
+import io.headgate.http.RequestHead;
 import io.headgate.proxy.message.ByteSink;
 import java.util.HexFormat;
 import java.util.Set;
@@ -45,6 +47,27 @@ final class QueryMask {
         }
         masked.put(text, copied, to);
         return masked;
+    }
+
+    void putUrl(ByteSink out, byte[] text, int from, int to) {
+        apply(text, from, to);
+        out.put(masked.bytes(), 0, masked.length());
+    }
+
+    /** Appends the value of a request's header, masked. */
+    void putHeader(ByteSink out, RequestHead request, int i) {
+        if (request.headerId(i) == HeaderId.REFERER) {
+            putUrl(out, request.bytes(), request.valueStart(i), request.valueEnd(i));
+        } else {
+            putText(out, request.bytes(), request.valueStart(i), request.valueEnd(i));
+        }
+    }
+
+    /** Appends text that may hold a URL, such as {@code Location}, masked from the first {@code ?} or {@code #}. */
+    void putText(ByteSink out, byte[] text, int from, int to) {
+        int query = indexOf('#', text, from, indexOf('?', text, from, to));
+        out.put(text, from, query);
+        putUrl(out, text, query, to);
     }
 
     private static boolean isDelimiter(byte b) {

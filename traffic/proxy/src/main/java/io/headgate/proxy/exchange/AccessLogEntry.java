@@ -2,10 +2,12 @@ package io.headgate.proxy.exchange;
 
 import io.headgate.http.HeaderId;
 import io.headgate.http.RequestHead;
+import io.headgate.http.ResponseHead;
 import io.headgate.proxy.accesslog.AccessLogWriter;
+import io.headgate.proxy.accesslog.LoggedRequest;
 import io.headgate.proxy.filter.AuthenticatedUser;
-import io.headgate.proxy.filter.ClientIdentity;
-import io.headgate.proxy.message.ByteSink;
+import io.headgate.proxy.message.HeaderEdits;
+import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.route.Route;
 import io.headgate.proxy.upstream.Pool;
@@ -13,15 +15,10 @@ import io.headgate.proxy.upstream.WorkerPool;
 import io.headgate.proxy.worker.DownstreamConnection;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Collects the access log line of the current {@link Exchange}, and is reused for the next. The request fields are
- * rendered while the request head is still available. Confined to one event loop.
- */
+/** Reports the events of the current {@link Exchange} to the access log. Confined to one event loop. */
 final class AccessLogEntry {
-    private final ByteSink requestPart = new ByteSink(512);
-    private boolean hasId;
-    private long requestBytes;
-    private long responseBytes;
+    /** Null between requests, and if the request's host has no log. */
+    private @Nullable LoggedRequest logged;
 
     void begin(
             AccessLogWriter log,
@@ -29,37 +26,50 @@ final class AccessLogEntry {
             DownstreamConnection client,
             RequestHead request,
             String protocol) {
-        requestPart.clear();
-        hasId = false;
-        requestBytes = 0;
-        responseBytes = 0;
-        log.request(requestPart, listener, client.client(), request, protocol);
-        ClientIdentity identity = client.clientIdentity(request);
-        if (identity != null) {
-            log.clientCertificate(requestPart, identity.leafText());
-        }
+        logged = log.begin(listener, client, request, protocol);
     }
 
     /** Logs the generated request ID, unless a trusted peer has supplied its own. */
-    void requestId(AccessLogWriter log, DownstreamConnection client, RequestHead request, long high, long low) {
-        if (!hasId && !(client.client().isPeerTrusted() && request.find(HeaderId.X_REQUEST_ID) >= 0)) {
-            hasId = true;
-            log.requestId(requestPart, high, low);
+    void requestId(DownstreamConnection client, RequestHead request, long high, long low) {
+        if (logged != null && !(client.client().isPeerTrusted() && request.find(HeaderId.X_REQUEST_ID) >= 0)) {
+            logged.generatedId(high, low);
         }
     }
 
-    void user(AccessLogWriter log, @Nullable AuthenticatedUser user) {
-        if (user != null && !user.name().isEmpty()) {
-            log.user(requestPart, user.name());
+    void user(@Nullable AuthenticatedUser user) {
+        if (logged != null) {
+            logged.authenticated(user);
         }
     }
 
     void addRequestBytes(int more) {
-        requestBytes += more;
+        if (logged != null) {
+            logged.addRequestBytes(more);
+        }
     }
 
     void addResponseBytes(long more) {
-        responseBytes += more;
+        if (logged != null) {
+            logged.addResponseBytes(more);
+        }
+    }
+
+    void endpointResponded(int status, long firstByteNanos) {
+        if (logged != null) {
+            logged.endpointResponded(status, firstByteNanos);
+        }
+    }
+
+    void responded(ResponseHead head, HeaderEdits edits) {
+        if (logged != null) {
+            logged.responded(head, edits);
+        }
+    }
+
+    void responded(LocalResponse response, HeaderEdits edits) {
+        if (logged != null) {
+            logged.responded(response, edits);
+        }
     }
 
     void end(
@@ -70,20 +80,19 @@ final class AccessLogEntry {
             EndpointSelector selector,
             long durationNanos,
             long firstByteNanos) {
+        LoggedRequest ended = logged;
+        if (ended == null) {
+            return;
+        }
+        logged = null;
         WorkerPool pool = selector.pool();
         Pool.Endpoint last = selector.last();
-        log.end(
-                requestPart,
-                new AccessLogWriter.End(
-                        status,
-                        reason,
-                        route,
-                        pool == null ? null : pool.pool().name(),
-                        last == null ? null : last.label(),
-                        selector.attempts(),
-                        requestBytes,
-                        responseBytes,
-                        durationNanos,
-                        firstByteNanos));
+        ended.forwarded(
+                pool == null ? null : pool.pool().name(),
+                last == null ? null : last.label(),
+                selector.attempts(),
+                firstByteNanos);
+        ended.ended(status, reason, route, durationNanos);
+        log.end(ended);
     }
 }

@@ -266,9 +266,8 @@ public final class Exchange {
     }
 
     void logRequestId(RequestHead request, DownstreamConnection client, long idHigh, long idLow) {
-        AccessLogWriter log = worker.accessLog();
-        if (logEntry != null && log != null) {
-            logEntry.requestId(log, client, request, idHigh, idLow);
+        if (logEntry != null) {
+            logEntry.requestId(client, request, idHigh, idLow);
         }
     }
 
@@ -431,6 +430,9 @@ public final class Exchange {
     private void send(LocalResponse response) {
         status = response.status();
         countResponse(response.body().length);
+        if (logEntry != null) {
+            logEntry.responded(response, responseEdits);
+        }
         finish(response.reason(), System.nanoTime());
         downstream.local(response);
     }
@@ -448,6 +450,9 @@ public final class Exchange {
         ResponseHead head = request == null ? original : request.adjust(original);
         status = head.status();
         responseFraming = head.framing();
+        if (logEntry != null && fromEndpoint) {
+            logEntry.endpointResponded(original.status(), headLatencyNanos());
+        }
         if (request == null) {
             return head;
         }
@@ -494,6 +499,9 @@ public final class Exchange {
 
     private void sendHead(ResponseHead head, ByteBuf in, int bodyFrom, int bodyLength, boolean end, long nowNanos) {
         countResponse(bodyLength);
+        if (logEntry != null) {
+            logEntry.responded(head, responseEdits);
+        }
         if (end) {
             finish(/* reason= */ null, nowNanos);
         }
@@ -627,7 +635,7 @@ public final class Exchange {
         AccessLogWriter log = worker.accessLog();
         if (logEntry != null && log != null) {
             if (filtered != null) {
-                logEntry.user(log, filtered.user());
+                logEntry.user(filtered.user());
             }
             logEntry.end(log, status, reason, route, forwarder.selector(), nowNanos - startNanos, headLatencyNanos());
         }

@@ -351,7 +351,7 @@ public final class Http1Downstream extends ChannelInboundHandlerAdapter
             return true;
         }
         if (end == RequestHead.INVALID) {
-            rejectMalformed(head.error());
+            rejectMalformed(head.error(), bytes, copied);
             return true;
         }
         in.skipBytes(end);
@@ -362,7 +362,7 @@ public final class Http1Downstream extends ChannelInboundHandlerAdapter
     private boolean continueHead(PartialHead begun, ByteBuf in) {
         int more = Math.min(in.readableBytes(), listener.limits().headBytes() + 4 - begun.length);
         if (more <= 0) {
-            rejectMalformed(HeadError.HEAD_TOO_LARGE);
+            rejectMalformed(HeadError.HEAD_TOO_LARGE, begun.bytes, begun.length);
             return true;
         }
         int before = begun.length;
@@ -384,7 +384,7 @@ public final class Http1Downstream extends ChannelInboundHandlerAdapter
         }
         partial = null;
         if (end == RequestHead.INVALID) {
-            rejectMalformed(begun.head.error());
+            rejectMalformed(begun.head.error(), begun.bytes, begun.length);
             return true;
         }
         in.skipBytes(end - before);
@@ -504,7 +504,7 @@ public final class Http1Downstream extends ChannelInboundHandlerAdapter
                     bodyRead(ChunkedCoding.unwrittenTrailers(scanner, raw));
                 }
             }
-            case INVALID -> rejectMalformed(scanner.error());
+            case INVALID -> rejectMalformed(scanner.error(), new byte[0], 0);
         }
         return true;
     }
@@ -527,7 +527,7 @@ public final class Http1Downstream extends ChannelInboundHandlerAdapter
     }
 
     /** Rejects a malformed request and closes the connection, because the start of the next request is unknown. */
-    private void rejectMalformed(HeadError error) {
+    private void rejectMalformed(HeadError error, byte[] head, int headLength) {
         listener.stats().refusedHead(error);
         partial = null;
         keepAlive = false;
@@ -535,7 +535,8 @@ public final class Http1Downstream extends ChannelInboundHandlerAdapter
         if (current != null && current.active()) {
             current.cancel(error.code(), responseStarted ? 0 : error.status());
         } else {
-            worker.logUnreadable(listener.listener(), client, "HTTP/1.1", error.status(), error.code());
+            worker.logUnreadable(
+                    listener.listener(), client, "HTTP/1.1", error.status(), error.code(), head, headLength);
         }
         if (responseStarted) {
             abort();
@@ -923,10 +924,11 @@ public final class Http1Downstream extends ChannelInboundHandlerAdapter
     }
 
     private void rejectHeadTimeout() {
+        byte[] head = partial == null ? new byte[0] : Arrays.copyOf(partial.bytes, partial.length);
         partial = null;
         keepAlive = false;
         http11 = true;
-        worker.logUnreadable(listener.listener(), client, "HTTP/1.1", 408, "head-timeout");
+        worker.logUnreadable(listener.listener(), client, "HTTP/1.1", 408, "head-timeout", head, head.length);
         headRequest = false;
         local(LocalResponse.error(408, "head-timeout", /* close= */ true), HeaderEdits.NONE);
     }

@@ -63,8 +63,8 @@ public final class ClientHelloHandler extends AbstractSniHandler<HandshakePlanne
         }
         ClientAuthPolicy policy = served.clientAuth();
         return policy == null
-                ? new DownstreamTls(served.scope(), /* negotiated= */ null, List.of())
-                : new DownstreamTls(served.scope(), policy.id(), DownstreamTls.peerCertificates(session));
+                ? new DownstreamTls(served.scope(), /* negotiated= */ null, List.of()).in(session)
+                : new DownstreamTls(served.scope(), policy.id(), DownstreamTls.peerCertificates(session)).in(session);
     }
 
     /** Returns the client's SNI name, or null if it has sent none. */

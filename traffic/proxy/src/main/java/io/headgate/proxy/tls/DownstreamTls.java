@@ -21,6 +21,8 @@ public final class DownstreamTls {
     private final ClientAuthPolicy.@Nullable Id negotiated;
     private final List<Certificate> presented;
 
+    private @Nullable SSLSession session;
+
     // The last verification: the version of the policy, and either its result or its failure.
     private @Nullable ClientAuthPolicy checkedAgainst;
     private ClientChainVerifier.@Nullable Verified verified;
@@ -30,6 +32,15 @@ public final class DownstreamTls {
         this.scope = scope;
         this.negotiated = negotiated;
         this.presented = presented;
+    }
+
+    DownstreamTls in(SSLSession established) {
+        session = established;
+        return this;
+    }
+
+    public @Nullable SSLSession session() {
+        return session;
     }
 
     static List<Certificate> peerCertificates(SSLSession session) {

@@ -3,6 +3,7 @@ package io.headgate.proxy.worker;
 import io.headgate.balance.KeyHash;
 import io.headgate.http.RequestHead;
 import io.headgate.http.RequestPath;
+import io.headgate.proxy.accesslog.LoggedConnection;
 import io.headgate.proxy.filter.ClientIdentity;
 import io.headgate.proxy.message.ConnectionAuth;
 import io.headgate.proxy.message.HeaderEdits;
@@ -19,13 +20,14 @@ import io.headgate.proxy.upstream.ProxiedAddresses;
 import io.headgate.proxy.upstream.WorkerPool;
 import io.headgate.proxy.upstream.WorkerPools;
 import java.net.InetSocketAddress;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one client connection that its requests share: peer address, TLS state and bound upstream
  * connections. Confined to one event loop.
  */
-public final class DownstreamConnection {
+public final class DownstreamConnection implements LoggedConnection {
     private final RequestOrigin client;
     private final InetSocketAddress peer;
     private final InetSocketAddress local;
@@ -57,16 +59,24 @@ public final class DownstreamConnection {
     }
 
     /** Returns the origin of the most recently read request, or the peer before the first request. */
+    @Override
     public RequestOrigin client() {
         return client;
     }
 
-    InetSocketAddress peer() {
+    @Override
+    public InetSocketAddress peer() {
         return peer;
     }
 
-    InetSocketAddress local() {
+    @Override
+    public InetSocketAddress local() {
         return local;
+    }
+
+    @Override
+    public @Nullable SSLSession tlsSession() {
+        return tls == null ? null : tls.session();
     }
 
     public RequestPath path() {
@@ -141,6 +151,7 @@ public final class DownstreamConnection {
      * Returns the client's certificate chain if the current policy of the request's host accepts it, or null. A host
      * without a policy sees no identity, even if the client has presented one for another host.
      */
+    @Override
     public @Nullable ClientIdentity clientIdentity(RequestHead request) {
         if (tls == null || !tls.hasClientCertificate()) {
             return null;

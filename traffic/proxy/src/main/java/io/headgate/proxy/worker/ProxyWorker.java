@@ -8,7 +8,7 @@ import io.headgate.http.Http2HeadTranslator;
 import io.headgate.http.RequestPath;
 import io.headgate.http.ResponseHead;
 import io.headgate.http.Trailers;
-import io.headgate.proxy.accesslog.AccessLog;
+import io.headgate.proxy.accesslog.AccessLogPlan;
 import io.headgate.proxy.accesslog.AccessLogWriter;
 import io.headgate.proxy.accesslog.CompletedExchange;
 import io.headgate.proxy.accesslog.ExchangeObserver;
@@ -21,6 +21,7 @@ import io.headgate.proxy.io.SplicePipe;
 import io.headgate.proxy.io.TimerWheel;
 import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.HeaderEdits;
+import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.route.Listener;
 import io.headgate.proxy.route.ProxySnapshot;
@@ -139,6 +140,10 @@ public final class ProxyWorker {
 
     private long connectionErrors;
     private @Nullable AccessLogWriter accessLog;
+    /** The logs that begin with the snapshot of {@link #nextLogsRevision}, which is -1 if no change is pending. */
+    private @Nullable AccessLogPlan nextLogs;
+
+    private long nextLogsRevision = -1;
     private Set<String> secretParameters = Set.of();
     private @Nullable ExchangeObserver exchangeObserver;
     /** The earliest time at which another successful request is sampled. Shared by all workers. */
@@ -308,6 +313,9 @@ public final class ProxyWorker {
         Set<String> removedPools = pools.adopt();
         identityHeaders = next.identityHeaders();
         secretParameters = next.secretParameters();
+        if (next.revision() == nextLogsRevision) {
+            logBy(nextLogs);
+        }
         maskSecretParameters();
         List<HostTable<VirtualHost>> hostsBefore = hostTables();
         adoptListeners(next);
@@ -567,14 +575,21 @@ public final class ProxyWorker {
     // -----------------------------------------------------------------------------------------------------------------
     // The access log.
 
-    /** Flushes the current access log and switches to {@code log}; null disables logging. */
-    public void logTo(@Nullable AccessLog log) {
+    /** Calls {@link #logBy} when the snapshot of that revision is adopted. */
+    public void logFrom(long revision, @Nullable AccessLogPlan plan) {
+        nextLogsRevision = revision;
+        nextLogs = plan;
+    }
+
+    /** Flushes the current access logs and switches to those of {@code plan}; null disables logging. */
+    public void logBy(@Nullable AccessLogPlan plan) {
+        logFrom(-1, /* plan= */ null);
         AccessLogWriter before = accessLog;
         if (before != null) {
             before.flush();
             wheel.remove(before);
         }
-        accessLog = log == null ? null : new AccessLogWriter(wheel, log);
+        accessLog = plan == null ? null : new AccessLogWriter(wheel, plan);
         maskSecretParameters();
     }
 
@@ -611,9 +626,15 @@ public final class ProxyWorker {
                 && nextSampleNanos.compareAndSet(dueNanos, recentNanos() + SAMPLE_INTERVAL_NANOS);
     }
 
-    /** Logs a request whose head could not be read. */
+    /** Logs a request whose head could not be read. Of an HTTP/1 head, {@code received[0..length)} has arrived. */
     public void logUnreadable(
-            HttpListener listener, DownstreamConnection client, String protocol, int status, String reason) {
+            HttpListener listener,
+            DownstreamConnection client,
+            String protocol,
+            int status,
+            String reason,
+            byte[] received,
+            int length) {
         ExchangeObserver observer = exchangeObserver;
         if (observer != null) {
             observer.ended(new CompletedExchange(
@@ -621,9 +642,7 @@ public final class ProxyWorker {
         }
         AccessLogWriter log = accessLog;
         if (log != null) {
-            ByteSink line = new ByteSink(256);
-            log.unreadable(line, listener, client.client(), protocol);
-            log.end(line, new AccessLogWriter.End(status, reason, null, null, null, 0, 0, 0, 0, 0));
+            log.unreadable(listener, client, protocol, LocalResponse.error(status, reason), received, length);
         }
     }
 

@@ -32,7 +32,7 @@ final class AccessLogWriterTest {
         String around = tc.draw(sampledFrom("", "\"", "x"), "around");
         byte[] line = (around + text + around).getBytes(ISO_8859_1);
         var out = new ByteSink(8);
-        AccessLogWriter.putText(out, line, around.length(), around.length() + text.length());
+        JsonLogLine.putText(out, line, around.length(), around.length() + text.length());
         assertThat(unescaped(out.asLatin1())).isEqualTo(text.substring(0, Math.min(text.length(), 2_048)));
     }
 
@@ -42,7 +42,7 @@ final class AccessLogWriterTest {
         Arrays.fill(octets, (byte) 'a');
         var out = new ByteSink(8);
 
-        AccessLogWriter.putText(out, octets, 0, octets.length);
+        JsonLogLine.putText(out, octets, 0, octets.length);
 
         assertThat(out.length()).isEqualTo(2_048);
     }
