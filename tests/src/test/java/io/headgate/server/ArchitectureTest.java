@@ -234,7 +234,7 @@ class ArchitectureTest {
                 "LogWriterPool",
                 // Work whose result goes to its caller.
                 "DnsNode|HashingPool|KafkaWorker|PeerQueryCall|PrivateMemberClient|StoreMember",
-                "PublishHandler|HttpSubscriberClient|UrlSender");
+                "PublishHandler|HttpSubscriberClient|UrlSender|StatsResponder");
         noClasses()
                 .that()
                 .resideInAnyPackage(headgate("configuration writer fleet process admin member component node"

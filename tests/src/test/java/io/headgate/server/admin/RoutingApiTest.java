@@ -58,6 +58,25 @@ class RoutingApiTest {
     }
 
     @Test
+    void theExplanationReadsARequestAsTheListenerDoes() throws Exception {
+        node.apply("""
+            listeners: { web: { bind: "127.0.0.1:80", header-underscores: drop } }
+            hosts:
+              shop.test:
+                route-order: file
+                routes:
+                  - { match: { headers: { x_role: admin } }, respond: { status: 403 } }
+                  - { match: { path: /%C3%A4 }, respond: { status: 202 } }
+            """, RunningNode.ANY_PORT);
+
+        assertThat(explain("GET", "http://shop.test/ä", "x_role: admin")
+                        .path("outcome")
+                        .asString())
+                .contains("202");
+        assertThat(send("GET", "shop.test", "/ä", "x_role: admin")).startsWith("HTTP/1.1 202");
+    }
+
+    @Test
     void theExplanationAndTheMetricsShowATie() throws Exception {
         node.apply("""
             sites: { east: {}, west: {} }

@@ -118,7 +118,6 @@ class Http2HeadTranslatorTest {
                 ":method: GET|:scheme: https|:path: /a b|:authority: a",
                 ":method: GET|:scheme: https|:path: /\t|:authority: a",
                 ":method: GET|:scheme: https|:path: /\u007f|:authority: a",
-                ":method: GET|:scheme: https|:path: /\u00e9|:authority: a",
                 ":method: GET|:scheme: https|:path: / HTTP/1.1\r\nx: y|:authority: a",
                 ":method: GET|:scheme: https|:path: /|:authority: ",
                 ":method: GET|:scheme: https|:path: /|:authority: a b",

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Renders HAProxy's statistics in CSV (its management guide, section 9.1). A listener is a frontend, a pool a backend and
- * an endpoint a server. A column for which Headgate has no value is empty, as in HAProxy where one does not apply.
+ * Renders HAProxy's statistics in CSV (its management guide, section 9.1). A listener is a frontend, a pool a backend
+ * and an endpoint a server. A column for which Headgate has no value is empty, as in HAProxy where one does not apply.
  */
 final class HaproxyCsv {
     /** The columns of HAProxy 1.5. Later versions only append others, so readers may go by position. */
@@ -52,7 +52,7 @@ final class HaproxyCsv {
     private void addPool(RowCells pool) {
         Map<String, Long> sums = new HashMap<>(Map.of("weight", 0L, "act", 0L, "bck", 0L));
         for (RowCells endpoint : pool.rows("endpoints")) {
-            EndpointState state = EndpointState.of(endpoint);
+            EndpointCondition state = EndpointCondition.of(endpoint);
             long requests = endpoint.count("requests");
             Map<String, Long> numbers = new HashMap<>(Map.of(
                     "qcur", endpoint.count("pending"),

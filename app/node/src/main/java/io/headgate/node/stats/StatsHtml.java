@@ -36,8 +36,8 @@ final class StatsHtml {
                 "row", pool.json(),
                 "up",
                         endpoints.stream()
-                                .map(EndpointState::of)
-                                .filter(EndpointState::isUp)
+                                .map(EndpointCondition::of)
+                                .filter(EndpointCondition::isUp)
                                 .count(),
                 "total", endpoints.size(),
                 "inPanic", pool.count("panicWorkers") > 0,
@@ -47,7 +47,7 @@ final class StatsHtml {
     private static Map<String, Object> endpoint(RowCells endpoint) {
         return Map.of(
                 "row", endpoint.json(),
-                "state", EndpointState.of(endpoint).word(),
+                "state", EndpointCondition.of(endpoint).word(),
                 "isBackup", endpoint.count("backupLevel") > 0,
                 "latency", TextTable.decimal(endpoint.decimal("latencyMillis"), 1));
     }

@@ -9,6 +9,7 @@ import io.headgate.http.MatchContext;
 import io.headgate.http.RequestHead;
 import io.headgate.http.RequestPath;
 import io.headgate.http.RouteTable;
+import io.headgate.proxy.exchange.UnusualHeaderNames;
 import io.headgate.proxy.filter.ClientIdentity;
 import io.headgate.proxy.filter.RequestDetails;
 import io.headgate.proxy.message.RequestOrigin;
@@ -44,6 +45,10 @@ record SampleRequest(
         if (head.parse(bytes, 0, bytes.length) != bytes.length) {
             throw new IllegalArgumentException("the listener would reject this request as malformed or too large."
                     + " Check the method, and write each header as name: value.");
+        }
+        head = head.withEncodedPath();
+        if (listener.dropsUnderscores()) {
+            head = UnusualHeaderNames.dropFrom(head);
         }
         var origin = new RequestOrigin(client, listener.tls() != null, listener.trusted(), listener.externalPort());
         origin.read(head);

@@ -33,6 +33,9 @@ class ExposureGuardTest {
             """;
     private static final String ROOT = ROUTE.formatted("files: PATH");
     private static final String LINK_TARGET = ROUTE.formatted("files: { root: www, symlinks: [PATH] }");
+    private static final String RESOLVED_ROOT =
+            ROUTE.formatted("pool: php, cgi: { root: PATH, resolve-root: true, if-missing: forward }")
+                    + "pools: { php: { protocol: fastcgi, endpoints: ['192.0.2.1:9000'] } }";
     private static final String ERROR_PAGE =
             ROUTE.formatted("respond: { status: 200 }, error-pages: [{ status: [404], file: PATH/page }]");
     private static final String ENDPOINT =
@@ -57,7 +60,7 @@ class ExposureGuardTest {
     }
 
     static Stream<String> uses() {
-        return Stream.of(ROOT, LINK_TARGET, ERROR_PAGE, ENDPOINT, LISTENER);
+        return Stream.of(ROOT, LINK_TARGET, RESOLVED_ROOT, ERROR_PAGE, ENDPOINT, LISTENER);
     }
 
     @ParameterizedTest

@@ -7,11 +7,11 @@ import io.headgate.http.Trailers;
  * Drops the request headers and trailers whose names have other characters than letters, digits and hyphens, as nginx
  * does by default. CGI and WSGI applications read {@code X_Role} as {@code X-Role}. Stateless.
  */
-final class UnusualHeaderNames {
+public final class UnusualHeaderNames {
     private UnusualHeaderNames() {}
 
     /** Returns {@code head} itself, or a copy without such headers if it has any. */
-    static RequestHead dropFrom(RequestHead head) {
+    public static RequestHead dropFrom(RequestHead head) {
         for (int i = 0; i < head.headerCount(); i++) {
             if (isUnusual(head.bytes(), head.nameStart(i), head.nameEnd(i))) {
                 return head.without(line -> isUnusual(head.bytes(), head.nameStart(line), head.nameEnd(line)));

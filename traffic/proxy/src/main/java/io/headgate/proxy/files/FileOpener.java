@@ -5,7 +5,10 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Access to the file system in two steps, so that a file is checked before it is opened. Methods may block unless noted. */
+/**
+ * Access to the file system in two steps, so that a file is checked before it is opened. Methods may block unless
+ * noted.
+ */
 interface FileOpener {
     /**
      * Follows an absolute path to its target, without opening that. Returns null if there is none.

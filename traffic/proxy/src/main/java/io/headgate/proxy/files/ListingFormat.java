@@ -13,8 +13,8 @@ import java.util.Locale;
 import java.util.Objects;
 
 /**
- * The text of a directory listing. The layouts are those of nginx's {@code autoindex}, which mirror scripts parse. A name
- * is read as UTF-8 for display; only a link keeps bytes that are not valid in it.
+ * The text of a directory listing. The layouts are those of nginx's {@code autoindex}, which mirror scripts parse. A
+ * name is read as UTF-8 for display; only a link keeps bytes that are not valid in it.
  */
 public enum ListingFormat {
     HTML("text/html; charset=utf-8"),

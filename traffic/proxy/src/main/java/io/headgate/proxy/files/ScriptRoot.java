@@ -9,8 +9,8 @@ import java.util.List;
 
 /**
  * Lets a filter check a script, and resolve the links of its root, without blocking its event loop. A script is not
- * opened, so it may be hidden or unreadable, and links may lead anywhere. The request gets 403 if a directory may not be
- * searched, and 500 or 503 if the file system fails. Immutable.
+ * opened, so it may be hidden or unreadable, and links may lead anywhere. The request gets 403 if a directory may not
+ * be searched, and 500 or 503 if the file system fails. Immutable.
  */
 public final class ScriptRoot {
     private final FileRoot root;

@@ -15,9 +15,9 @@
  *   <li><b>The cache holds whole lookups, for one second.</b> Caching each {@code stat} would share more, but a request
  *       would wait once per {@code try} entry, and on a slow disk its first results would expire before the last came.
  *   <li><b>Absence is confirmed for each request.</b> An application may create a file and redirect to it at once.
- *       {@code openat2} with {@code RESOLVE_CACHED} confirms a negative entry of the kernel's cache without blocking, so
- *       that a route with a fallback does not wait for a disk thread each time. {@code inotify} would report too late,
- *       and nothing on NFS.
+ *       {@code openat2} with {@code RESOLVE_CACHED} confirms a negative entry of the kernel's cache without blocking,
+ *       so that a route with a fallback does not wait for a disk thread each time. {@code inotify} would report too
+ *       late, and nothing on NFS.
  *   <li><b>Links are checked after they are followed.</b> {@code openat2} with {@code RESOLVE_BENEATH} rejects absolute
  *       links and knows one root only. See {@code LinuxFileOpener}.
  *   <li><b>A disk thread reads ahead of {@code sendfile}.</b> {@code cachestat} and {@code mincore} would save that

@@ -33,7 +33,7 @@ final class ObservedFileOpener implements FileOpener {
         this.real = real;
     }
 
-    /** Makes {@code open}, {@code read}, {@code list} or the return from a {@code miss} block until {@link #recover}. */
+    /** Makes {@code open}, {@code read}, {@code list} or the end of a {@code miss} block until {@link #recover}. */
     void hang(String call) {
         hangingCall = call;
     }

@@ -4,7 +4,7 @@ import io.headgate.telemetry.RowCells;
 import java.util.Locale;
 
 /** The state of an endpoint in one word, from its status row. */
-enum EndpointState {
+enum EndpointCondition {
     UP("UP"),
     /** It gets requests, and has no active health check. */
     UNCHECKED("no check"),
@@ -16,11 +16,11 @@ enum EndpointState {
 
     private final String haproxyStatus;
 
-    EndpointState(String haproxyStatus) {
+    EndpointCondition(String haproxyStatus) {
         this.haproxyStatus = haproxyStatus;
     }
 
-    static EndpointState of(RowCells endpoint) {
+    static EndpointCondition of(RowCells endpoint) {
         String health = endpoint.text("health");
         if (health.equals("unhealthy")) {
             return DOWN;
