@@ -27,6 +27,10 @@ final class CgiPass {
     private static final Pattern PHP_SPLIT =
             Pattern.compile("\\^?\\((\\(\\?U\\))?\\.[+*]\\??\\\\?\\.php\\)\\([^()]*\\)\\$?");
 
+    /** Templates that are empty for some requests. */
+    private static final Pattern MAY_BE_EMPTY =
+            Pattern.compile("(\\$\\{([1-9]|rest|query|(header|cookie|query|capture|map|auth)\\.[^}]*)})*");
+
     private final SymbolicRequest request;
     private final NginxScope scope;
     private final NginxDirective pass;
@@ -51,6 +55,7 @@ final class CgiPass {
         if (DocumentRoot.isSet(scope) && root.isLiteral()) {
             cgi.put("root", root);
             standard.put("DOCUMENT_ROOT", root);
+            resolveRoot(parameters.get("DOCUMENT_ROOT"));
         }
         addVariables(standard);
         return cgi;
@@ -65,6 +70,7 @@ final class CgiPass {
                 named == null ? root.fileName(NginxVariables.SCRIPT_NAME) : request.expand(named, named.arg(1));
         DocumentRoot.RootedPath script = split(root, file, cause);
         cgi.put("root", script.root());
+        resolveRoot(named == null ? parameters.get("DOCUMENT_ROOT") : named);
         Map<String, ValueTemplate> standard =
                 new HashMap<>(Map.of("DOCUMENT_ROOT", ValueTemplate.literal(script.root())));
         Map<String, ValueTemplate> ofSplit = Map.of(
@@ -91,6 +97,25 @@ final class CgiPass {
         addVariables(standard);
         addRequestVariables(standard.get("SCRIPT_NAME"));
         return cgi;
+    }
+
+    /** Headgate resolves the root for all variables or for none, so the one that matters most decides. */
+    private void resolveRoot(@Nullable NginxDirective deciding) {
+        if (deciding != null && usesRealPath(deciding.arg(1))) {
+            cgi.put("resolve-root", true);
+            return;
+        }
+        parameters.values().stream()
+                .filter(parameter -> usesRealPath(parameter.arg(1)))
+                .forEach(parameter -> parameter.entry().differs("Links are resolved only with cgi.resolve-root."));
+    }
+
+    private boolean usesRealPath(String value) {
+        return value.contains("realpath_root")
+                || scope.chain().stream()
+                        .flatMap(outer -> outer.own("set").stream())
+                        .anyMatch(
+                                set -> value.contains(set.arg(0)) && set.arg(1).contains("realpath_root"));
     }
 
     /** Adds the query and the URI where they are not those that Headgate sends. */
@@ -252,7 +277,12 @@ final class CgiPass {
             if (!value.equals(standard.get(name))) {
                 // An empty value removes the variable, so a client cannot supply one that cannot be translated.
                 cgi.map("variables").put(name, "");
-                cgi.map("variables").put(name, request.bind(parameter, value));
+                ValueTemplate bound = request.bind(parameter, value);
+                cgi.map("variables").put(name, bound);
+                boolean isOptional = parameter.args().contains("if_not_empty") || name.equals("PATH_INFO");
+                if (!isOptional && MAY_BE_EMPTY.matcher(bound.toString()).matches()) {
+                    cgi.add("keep-empty", name);
+                }
             }
         }));
     }

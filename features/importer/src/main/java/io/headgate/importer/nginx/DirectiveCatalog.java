@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The directives that the importer knows, and its verdict on those that the translation does not read. Stateless. */
+/**
+ * The directives that the importer knows, and its verdict on those that the translation does not read. A directive is
+ * unnecessary only if no client or application can tell that it is missing; see {@link FixedSettings}. Stateless.
+ */
 final class DirectiveCatalog {
     /** Names may start or end with {@code *}. The first group that matches a name counts. */
     private record Group(Verdict verdict, String message, Pattern names) {
@@ -39,54 +42,40 @@ final class DirectiveCatalog {
                     least_time random more_set_headers more_clear_headers etag valid_referers ssl_ciphers ssl_ecdh_curve
                     ssl_client_certificate ssl_trusted_certificate ssl_crl ssl_verify_depth ssl_ocsp* *_ssl_certificate
                     *_ssl_certificate_key acme_issuer acme_certificate acme_shared_zone auth_basic_user_file
-                    auth_request_set limit_conn_dry_run
+                    auth_request_set limit_conn_dry_run access_log log_format *_buffering autoindex autoindex_format
+                    fancyindex stub_status underscores_in_headers ignore_invalid_headers max_headers sticky
+                    http2_max_concurrent_streams proxy_ssl resolver ssl_alpn ssl_handshake_timeout
                     """),
             unnecessary("Headgate manages its own threads, and the service manager its process.", """
-                    user pid daemon master_process worker_* events use multi_accept accept_mutex* lock_file env
+                    pid daemon master_process worker_* events use multi_accept accept_mutex* lock_file env
                     thread_pool timer_resolution pcre_jit working_directory load_module debug_* ssl_engine epoll_events
+                    kqueue_* ssl_object_cache_inheritable
                     """),
-            unnecessary("Headgate streams bodies, and manages its own buffers and sockets.", """
+            unnecessary("The service manager sets the user. Give it the same access to files and sockets.", "user"),
+            unnecessary("Headgate sizes its own buffers, and tunes its sockets.", """
                     sendfile* tcp_nopush tcp_nodelay aio aio_write directio* read_ahead output_buffers postpone_output
-                    *_buffer_size *_buffers *_buffering *_buffers_size *_temp_path *_temp_file_size
-                    *_temp_file_write_size *_hash_max_size *_hash_bucket_size *_pool_size client_body_in_* lingering_*
-                    reset_timedout_connection open_file_cache* *_socket_keepalive send_lowat chunked_transfer_encoding
-                    http2_* brotli_window gzip_window gzip_hash zone preread_* proxy_protocol_timeout proxy_half_close
-                    proxy_responses proxy_requests max_headers spdy_* gzip_no_buffer postpone_gzipping
+                    *_buffer_size *_buffers *_buffers_size *_temp_path *_temp_file_size *_temp_file_write_size
+                    *_hash_max_size *_hash_bucket_size *_pool_size client_body_in_* lingering_* *send_lowat
+                    reset_timedout_connection open_file_cache* *_socket_keepalive brotli_window gzip_window gzip_hash
+                    zone preread_* proxy_protocol_timeout proxy_half_close gzip_no_buffer postpone_gzipping
+                    *_socket_rcvbuf *_socket_sndbuf client_body_early_read
                     """),
+            unnecessary("Current versions of nginx ignore it too, or it only sizes a buffer.", "http2_* spdy_*"),
             unnecessary("Headgate keeps connections open and reuses them by default.", """
-                    keepalive keepalive_* proxy_http_version fastcgi_keep_conn ntlm
+                    keepalive keepalive_* fastcgi_keep_conn ntlm
                     """),
-            unnecessary("The timeouts for the response and the client cover it.", """
-                    *_send_timeout *_next_upstream_timeout
+            unnecessary("The timeouts for the response and the client cover it.", "*_send_timeout resolver_timeout"),
+            unnecessary("Headgate keeps certificates and TLS sessions in memory by default.", """
+                    ssl_session_cache ssl_session_tickets ssl_certificate_cache *_ssl_session_reuse
+                    *_ssl_certificate_cache
                     """),
-            unnecessary("Headgate resolves names with the system's name servers.", "resolver resolver_timeout"),
-            unnecessary("Headgate has its own fixed setting for this part of TLS.", """
-                    ssl_prefer_server_ciphers ssl_session_* ssl_dhparam ssl_conf_command ssl_early_data
-                    ssl_certificate_cache *_ssl_protocols *_ssl_ciphers *_ssl_session_reuse *_ssl_server_name
-                    *_ssl_verify_depth *_ssl_conf_command *_ssl_certificate_cache
+            unnecessary("It only adjusts ssl_stapling.", "ssl_stapling_*"),
+            unnecessary("It only adjusts nginx's own logging.", """
+                    log_not_found rewrite_log *_log_level uninitialized_variable_warn open_log_file_cache
                     """),
-            unnecessary("Headgate does not staple OCSP responses.", "ssl_stapling*"),
-            unnecessary("Headgate logs errors and events to standard error.", """
-                    error_log log_not_found log_subrequest rewrite_log *_log_level uninitialized_variable_warn
-                    open_log_file_cache
+            unnecessary("It concerns only browsers that have no TLS 1.2.", """
+                    msie_padding ancient_browser* modern_browser*
                     """),
-            unnecessary("Headgate writes its access log as JSON.", "log_format access_log"),
-            unnecessary("Headgate does not reveal its version.", "server_tokens"),
-            unnecessary("Headgate compresses for every client that accepts it.", """
-                    gzip_disable gzip_proxied gzip_http_version
-                    """),
-            unnecessary("Headgate forwards headers with underscores, except those that imitate its own.", """
-                    underscores_in_headers ignore_invalid_headers
-                    """),
-            unnecessary("Headgate's redirects keep the host and port that the client used.", """
-                    port_in_redirect server_name_in_redirect
-                    """),
-            unnecessary("Headgate has no workarounds for old browsers.", "msie_* ancient_browser* modern_browser*"),
-            unnecessary("Headgate cancels a request when its client leaves.", "*_ignore_client_abort"),
-            differs("Headgate always supports validators and ranges for files.", "if_modified_since max_ranges"),
-            differs("Headgate adds the charset to a fixed list of text types.", "charset_types"),
-            differs("Headgate matches repeated slashes as one, and forwards them unchanged.", "merge_slashes"),
-            differs("Headgate follows links that stay within the root.", "disable_symlinks"),
             unsupported("Headgate has no response cache. Every request reaches the endpoint.", """
                     *_cache *_cache_* *_no_cache *_store *_store_access slice
                     """),
@@ -97,15 +86,12 @@ final class DirectiveCatalog {
                     sub_filter* subs_filter* ssi ssi_* add_before_body add_after_body addition_types xslt_* gunzip
                     source_charset override_charset charset_map image_filter* mp4 mp4_* flv *_force_ranges
                     """),
-            unsupported("Headgate does not list directories. Generate an index file.", """
-                    autoindex autoindex_* fancyindex* random_index
-                    """),
             unsupported("Headgate does not write files. Use a WebDAV server.", """
                     dav_* create_full_put_path min_delete_depth
                     """),
             unsupported("Headgate has no HTTP/3. Remove any Alt-Svc header that announces it.", "http3* quic_*"),
             unsupported("Use the status and metrics of Headgate's admin listener.", """
-                    stub_status status_zone vhost_traffic_status*
+                    status_zone vhost_traffic_status*
                     """),
             unsupported("Headgate does not add trailers. Use headers.response.", "add_trailer add_trailer_inherit"),
             unsupported("Write a jwt authenticator.", "auth_jwt_*"),
@@ -120,9 +106,10 @@ final class DirectiveCatalog {
                     js_shared_dict_zone js_fetch_* perl_modules perl_require perl
                     """),
             unsupported("Headgate has no equivalent.", """
-                    mail scgi_* memcached_* empty_gif userid* proxy_bind uwsgi_modifier* fastcgi_catch_stderr
+                    mail scgi_* memcached_* empty_gif userid* *_bind uwsgi_modifier* fastcgi_catch_stderr
                     mirror_request_body auth_delay secure_link_md5 otel_* opentracing* early_hints add_header_inherit
-                    *_pass_trailers upload_progress* track_uploads report_uploads pagespeed
+                    *_pass_trailers upload_progress* track_uploads report_uploads pagespeed random_index
+                    log_subrequest post_action uwsgi_string ssl_ech_file
                     """));
 
     /** Common directives by the number of arguments that they take at most. */
@@ -149,10 +136,6 @@ final class DirectiveCatalog {
         return new Group(Verdict.UNNECESSARY, reason, names);
     }
 
-    private static Group differs(String difference, String names) {
-        return new Group(Verdict.DIFFERS, difference, names);
-    }
-
     private static Group unsupported(String advice, String names) {
         return new Group(Verdict.UNSUPPORTED, advice, names);
     }
@@ -165,7 +148,8 @@ final class DirectiveCatalog {
 
     /** Whether the importer knows that a directive does not restrict access, or translates the restriction. */
     static boolean knows(NginxDirective directive) {
-        return group(directive.name()).isPresent();
+        return group(directive.name()).isPresent()
+                || FixedSettings.of(directive.name()).isPresent();
     }
 
     /**
@@ -238,16 +222,17 @@ final class DirectiveCatalog {
     private static void settle(NginxDirective directive, boolean isInUntranslatedBlock) {
         Ledger.Entry entry = directive.entry();
         Group group = group(directive.name()).orElse(null);
+        Optional<FixedSettings.FixedSetting> fixed = FixedSettings.of(directive.name());
         if (isInUntranslatedBlock) {
             entry.unsupported("It is part of a block that was not translated.");
+        } else if (fixed.isPresent()) {
+            fixed.get().settle(directive);
         } else if (group == null) {
             entry.unsupported(advice(directive));
         } else if (group.verdict() == Verdict.UNNECESSARY) {
             entry.unnecessary(group.message());
-        } else if (directive.args().equals(List.of(directive.name().equals("merge_slashes") ? "on" : "off"))) {
+        } else if (directive.args().equals(List.of("off"))) {
             entry.unnecessary("That is what Headgate does.");
-        } else if (group.verdict() == Verdict.DIFFERS) {
-            entry.differs(group.message());
         } else {
             entry.unsupported(group.message());
         }

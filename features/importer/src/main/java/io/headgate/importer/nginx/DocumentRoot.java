@@ -4,6 +4,7 @@ import io.headgate.importer.nginx.LocationOrder.Selector;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.output.ValueTemplate;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The {@code root} or {@code alias} that applies to a request, which maps its paths to file names. */
@@ -90,15 +91,57 @@ final class DocumentRoot {
 
     /** Splits a file name at the deepest directory that is fixed. */
     RootedPath split(ValueTemplate fileName) {
+        return split(List.of(fileName)).getFirst();
+    }
+
+    /** Splits file names at the same directory. The root {@code /} is narrowed to one that contains them all. */
+    List<RootedPath> split(List<ValueTemplate> fileNames) {
         PathCaptures.requireKnown(directive, directory);
         String fixed = directory.text();
         boolean isDirectory =
                 directory.isLiteral() && (aliased == null || fixed.endsWith("/") || namesDirectory(fixed));
-        String root =
-                isDirectory ? fixed.replaceFirst("/+$", "") : fixed.substring(0, Math.max(0, fixed.lastIndexOf('/')));
+        String root = isDirectory ? fixed.replaceFirst("/+$", "") : parent(fixed);
+        if (!root.isEmpty()) {
+            return fileNames.stream().map(name -> below(root, name)).toList();
+        }
+        List<ValueTemplate> known = fileNames.stream().map(this::withKnownPath).toList();
+        String common = known.stream()
+                .map(name -> parent(name.text()))
+                .reduce(DocumentRoot::commonDirectory)
+                .orElseThrow();
+        return known.stream().map(name -> below(common, name)).toList();
+    }
+
+    /** Writes out the start of the path, where a file name begins with the path and its location fixes that. */
+    private ValueTemplate withKnownPath(ValueTemplate fileName) {
+        List<ValueTemplate.Part> parts = fileName.parts();
+        if (parts.isEmpty() || !SymbolicRequest.PATH.parts().contains(parts.getFirst())) {
+            return ValueTemplate.literal(fileName.text().replaceFirst("^/+", "/"))
+                    .plus(new ValueTemplate(parts.subList(fileName.text().isEmpty() ? 0 : 1, parts.size())));
+        }
+        String start = request.known(SymbolicRequest.PATH).start();
+        return request.after(directive, start, SymbolicRequest.PATH)
+                .map(rest ->
+                        ValueTemplate.literal(start).plus(rest).plus(new ValueTemplate(parts.subList(1, parts.size()))))
+                .orElse(fileName);
+    }
+
+    private static String parent(String fileName) {
+        return fileName.substring(0, Math.max(0, fileName.lastIndexOf('/')));
+    }
+
+    private static String commonDirectory(String one, String other) {
+        String common = one;
+        while (!(other + "/").startsWith(common + "/") && !common.isEmpty()) {
+            common = parent(common);
+        }
+        return common;
+    }
+
+    private RootedPath below(String root, ValueTemplate fileName) {
         if (root.isEmpty() || !fileName.text().startsWith(root)) {
             throw new UntranslatableException(
-                    directive, "Name a fixed directory that contains the files, other than /.");
+                    directive, "Name a fixed directory that contains the files. Headgate does not serve all of /.");
         }
         ValueTemplate path = ValueTemplate.literal(fileName.text().substring(root.length()))
                 .plus(new ValueTemplate(

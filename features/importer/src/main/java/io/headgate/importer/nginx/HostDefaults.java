@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /** Moves what most routes of a host repeat to the host, without changing any response. Confined to one import. */
 final class HostDefaults {
-    private static final List<String> FILTERS = List.of("compress", "max-body", "error-pages", "charset");
+    private static final List<String> FILTERS = List.of("compress", "max-body", "error-pages", "charset", "buffer");
 
     /** Headers that a response may have even if no endpoint generates it. */
     private static final Pattern GENERATED =
@@ -103,25 +103,30 @@ final class HostDefaults {
     }
 
     private void hoistFilter(String filter) {
-        mostCommon(routes.stream().flatMap(route -> Stream.ofNullable(route.get(filter))))
-                .ifPresent(value -> {
-                    List<OutputMap> sharing = routes.stream()
-                            .filter(route -> value.equals(route.get(filter)))
-                            .toList();
-                    List<OutputMap> exceptions = routes.stream()
-                            .filter(route -> !route.has(filter) && !isIndifferent(route, filter))
-                            .toList();
-                    if (sharing.size() > exceptions.size() + 1) {
-                        host.put(filter, value);
-                        sharing.forEach(route -> route.remove(filter));
-                        exceptions.forEach(route -> route.put(filter, false));
-                    }
-                });
+        mostCommon(routes, filter).ifPresent(value -> {
+            List<OutputMap> sharing = routes.stream()
+                    .filter(route -> value.equals(route.get(filter)))
+                    .toList();
+            List<OutputMap> exceptions = routes.stream()
+                    .filter(route -> !route.has(filter) && !isIndifferent(route, filter))
+                    .toList();
+            if (sharing.size() > exceptions.size() + 1) {
+                host.put(filter, value);
+                sharing.forEach(route -> route.remove(filter));
+                exceptions.forEach(route -> route.put(filter, false));
+            }
+        });
     }
 
     private static boolean isIndifferent(OutputMap route, String filter) {
         boolean hasNoResponseBody = route.has("redirect") || route.has("drop") || route.has("internal-redirect");
-        return (filter.equals("compress") && hasNoResponseBody) || (filter.equals("charset") && !route.has("pool"));
+        return (filter.equals("compress") && hasNoResponseBody)
+                || (filter.matches("charset|buffer") && !route.has("pool"));
+    }
+
+    /** Returns the value that most of the routes have for a key. */
+    static Optional<Object> mostCommon(List<OutputMap> routes, String key) {
+        return mostCommon(routes.stream().flatMap(route -> Stream.ofNullable(route.get(key))));
     }
 
     /** Leaves out values with captures, which only a route has. */

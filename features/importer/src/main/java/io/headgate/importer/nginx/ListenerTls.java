@@ -23,7 +23,6 @@ record ListenerTls(NginxTranslation translation, NginxScope first, List<NginxSco
     void addTo(OutputMap listener) {
         Set<OutputMap> certificates = new LinkedHashSet<>();
         defaultFirst().forEach(server -> certificates.addAll(certificates(server)));
-        listener.put("protocol", "https");
         if (!certificates.isEmpty()) {
             listener.put("certificates", certificates);
         }

@@ -24,8 +24,8 @@ final class LocationTranslator {
     private static final List<String> PASSES = List.of("proxy_pass", "grpc_pass", "fastcgi_pass", "uwsgi_pass");
 
     /** Directives that generate the response in a way that Headgate cannot. */
-    private static final Pattern OTHER_HANDLERS = Pattern.compile(
-            "scgi_pass|memcached_pass|content_by_lua.*|js_content|perl|empty_gif|stub_status|.*_status_display");
+    private static final Pattern OTHER_HANDLERS =
+            Pattern.compile("scgi_pass|memcached_pass|content_by_lua.*|js_content|perl|empty_gif|.*_status_display");
 
     private final SymbolicRequest request;
     private final ServerTranslator server;
@@ -276,8 +276,13 @@ final class LocationTranslator {
             throw new UntranslatableException(handler, "Headgate cannot generate this response. Use an endpoint.");
         });
         Optional<NginxDirective> pass = pass(request.scope).or(() -> pass(location));
-        OutputMap route =
-                pass.isEmpty() ? new StaticContent(request).route() : new ProxyPass(request, pass.get()).route();
+        OutputMap route;
+        if (!location.own("stub_status").isEmpty()) {
+            location.use("stub_status");
+            route = OutputMap.of("stats", "nginx");
+        } else {
+            route = pass.isEmpty() ? new StaticContent(request).route() : new ProxyPass(request, pass.get()).route();
+        }
         server.translation.limits.addTo(route.putAll(restrictions), request);
         return new ResponseFilters(request).addTo(route);
     }

@@ -93,6 +93,18 @@ final class NginxAccess {
         return keys;
     }
 
+    /** Returns the {@code access} of a stream server, which is empty if it has no rules. */
+    static OutputMap ofStream(NginxScope server) {
+        Rules rules = rules(server.declaring("allow", "deny")
+                .map(its -> its.own("allow", "deny"))
+                .orElse(List.of()));
+        if (!rules.malformed().isEmpty()) {
+            NginxDirective rule = rules.malformed().getFirst();
+            throw rule.invalid(rule.arg(0) + " (expected: an IP address, a network or all)");
+        }
+        return filter(rules.valid());
+    }
+
     /** With {@code satisfy any}, an {@code allow} replaces authentication, and a {@code deny} only ends the rules. */
     private OutputMap anyOf(SymbolicRequest request, List<Rule> rules, List<String> authenticators) {
         if (rules.stream().anyMatch(rule -> rule.network() != null)) {

@@ -5,7 +5,6 @@ import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxParser;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.output.OutputConfig;
-import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.source.Ledger;
 import io.headgate.importer.source.SourceException;
 import io.headgate.importer.source.SourceFiles;
@@ -31,6 +30,7 @@ public final class NginxImporter implements Importer {
             var translation = new NginxTranslation(output, scope, prefix);
             if (section.name().equals("http")) {
                 new NginxHosts(translation).translate();
+                translation.logs.hoist();
             } else {
                 new StreamServers(translation).translate();
             }
@@ -39,7 +39,7 @@ public final class NginxImporter implements Importer {
                 .noneMatch(directive -> List.of("server", "location").contains(directive.name()))) {
             throw new SourceException(file + " has no server or location block, nor do the files that it includes");
         }
-        accessLog(main, output);
+        ConnectionCapacity.raise(main, output);
         DirectiveCatalog.settle(main);
         return output;
     }
@@ -65,20 +65,5 @@ public final class NginxImporter implements Importer {
         var section = new NginxDirective(
                 isStream ? "stream" : "http", List.of(NginxTranslation.IMPLIED), children, main.entry());
         return List.of(section);
-    }
-
-    private static void accessLog(NginxDirective main, OutputConfig output) {
-        main.descendants()
-                .filter(directive -> directive.name().equals("access_log")
-                        && !directive.arg(0).equals("off"))
-                .forEach(log -> {
-                    log.entry()
-                            .differs("Headgate writes one access log for all hosts, as JSON. It goes to standard"
-                                    + " output; set access-log.path for a file.");
-                    if (!output.document().has("access-log")) {
-                        output.document()
-                                .put("access-log", OutputMap.of("path", "-").source(log.entry()));
-                    }
-                });
     }
 }

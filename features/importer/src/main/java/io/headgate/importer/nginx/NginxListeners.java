@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 /** Translates {@code listen} and the settings of connections into listeners. Confined to one import. */
 final class NginxListeners {
     private static final Pattern ADDRESS = Pattern.compile("(?:(\\[[^]]*]|[^:]+):)?([0-9]{1,5})|(\\[[^]]*]|[^:]+)");
+    private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration KEEPALIVE_TIMEOUT = Duration.ofSeconds(75);
     private static final String ANY_IPV4 = "0.0.0.0";
     private static final String ANY_IPV6 = "[::]";
     private static final List<String> PRIVATE_NETWORKS =
@@ -153,7 +155,7 @@ final class NginxListeners {
         }
         var tls = new ListenerTls(translation, first, servers);
         if (isTls) {
-            tls.addTo(listener);
+            tls.addTo(listener.put("protocol", "https"));
         }
         servers.forEach(server -> server.use("http2"));
         if (servers.stream().allMatch(server -> server.value("http2", "on").equals("off"))) {
@@ -162,6 +164,10 @@ final class NginxListeners {
         trustedProxies(listener, servers, directives);
         timeouts(listener, first, servers);
         first.use("large_client_header_buffers").ifPresent(buffers -> headLimits(listener, buffers));
+        headers(listener, first, servers);
+        first.use("http2_max_concurrent_streams")
+                .map(streams -> Math.clamp(NginxValues.number(streams, streams.arg(0)), 1, 10_000))
+                .ifPresent(streams -> listener.map("limits").put("streams", streams));
         String protocol = isTls ? "https" : "http";
         boolean isUsualPort = address.port() == (isTls ? 443 : 80);
         String name = address.port() == 0 ? "unix" : isUsualPort ? protocol : protocol + "-" + address.port();
@@ -238,13 +244,42 @@ final class NginxListeners {
         return networks;
     }
 
+    /** Writes out nginx's defaults too, which are longer than Headgate's. */
     private static void timeouts(OutputMap listener, NginxScope first, List<NginxScope> servers) {
-        OutputMap timeouts = listener.map("timeouts");
-        first.use("client_header_timeout")
-                .ifPresent(head -> timeouts.put("head", atLeastASecond(NginxValues.time(head))));
-        longest(servers, "keepalive_timeout").ifPresent(idle -> timeouts.put("idle", atLeastASecond(idle)));
-        longest(servers, "client_body_timeout|send_timeout")
-                .ifPresent(body -> timeouts.put("body", atLeastASecond(body)));
+        Duration head =
+                first.use("client_header_timeout").map(NginxValues::time).orElse(CLIENT_TIMEOUT);
+        Duration idle = longest(servers, "keepalive_timeout").orElse(KEEPALIVE_TIMEOUT);
+        Duration body = longest(servers, "client_body_timeout|send_timeout").orElse(CLIENT_TIMEOUT);
+        listener.map("timeouts")
+                .put("head", atLeastASecond(head))
+                .put("idle", atLeastASecond(idle))
+                .put("body", atLeastASecond(body));
+        if (idle.isZero()) {
+            first.find("keepalive_timeout")
+                    .ifPresent(off -> off.entry().differs("Headgate keeps a connection open for a second."));
+        }
+    }
+
+    /** nginx drops headers with underscores by default. A listener keeps them if one of its servers does. */
+    private static void headers(OutputMap listener, NginxScope first, List<NginxScope> servers) {
+        List<NginxScope> keeping = servers.stream()
+                .filter(server -> {
+                    boolean keepsInvalid =
+                            server.value("ignore_invalid_headers", "on").equalsIgnoreCase("off");
+                    return server.isOn("underscores_in_headers") || keepsInvalid;
+                })
+                .toList();
+        if (keeping.isEmpty()) {
+            listener.put("header-underscores", "drop");
+        } else if (keeping.size() < servers.size()) {
+            keeping.stream()
+                    .flatMap(server -> Stream.of("underscores_in_headers", "ignore_invalid_headers")
+                            .flatMap(name -> server.find(name).stream()))
+                    .forEach(it -> it.entry().differs("Headers with underscores reach all hosts of the listener."));
+        }
+        first.use("max_headers")
+                .map(most -> Math.clamp(NginxValues.number(most, most.arg(0)), 1, 1_000))
+                .ifPresent(most -> listener.map("limits").put("headers", most));
     }
 
     /** nginx sets these timeouts per location, and Headgate per listener. */

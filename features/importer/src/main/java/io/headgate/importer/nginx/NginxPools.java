@@ -9,6 +9,7 @@ import io.headgate.importer.output.OutputMap;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -20,6 +21,7 @@ final class NginxPools {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(60);
 
     private static final int MAX_WEIGHT = 1_000;
+    private static final Duration MAX_COOKIE_TTL = Duration.ofDays(365);
 
     /** @param endpoints how many the pool has */
     record Pool(String name, int endpoints, boolean isLocal) {}
@@ -30,10 +32,15 @@ final class NginxPools {
     private final Map<String, NginxDirective> upstreams = new HashMap<>();
     private final Map<Key, Pool> pools = new HashMap<>();
     private final UnaryOperator<String> files;
+    private final List<NginxDirective> resolvers;
 
     NginxPools(OutputConfig output, NginxScope top, UnaryOperator<String> files) {
         this.output = output;
         this.files = files;
+        resolvers = top.block()
+                .descendants()
+                .filter(it -> it.name().equals("resolver"))
+                .toList();
         top.own("upstream").forEach(upstream -> upstreams.put(upstream.arg(0).toLowerCase(Locale.ROOT), upstream));
     }
 
@@ -98,17 +105,29 @@ final class NginxPools {
                     .source(Objects.requireNonNullElse(upstream, pass).entry());
             Map<String, OutputMap> endpoints =
                     upstream == null ? Map.of(address, new OutputMap()) : upstream(upstream, pool);
-            endpoints.forEach((endpoint, options) -> pool.add(
-                    "endpoints",
-                    options.isEmpty()
-                            ? endpoint
-                            : OutputMap.of("address", endpoint).putAll(options)));
-            boolean isLocal =
-                    endpoints.keySet().stream().allMatch(it -> it.matches("(unix|localhost|127\\.[0-9.]+|\\[::1]):.*"));
+            endpoints.forEach((endpoint, options) -> pool.add("endpoints", endpoint(endpoint, options)));
+            if (pass.arg(0).contains("$") && upstream == null && address.matches("[a-z].*:[0-9]+")) {
+                reportResolver();
+            }
+            boolean isLocal = endpoints.keySet().stream()
+                    .allMatch(it -> it.matches("(unix|localhost|0\\.0\\.0\\.0|127\\.[0-9.]+|\\[::1]):.*"));
             String name = address.replaceFirst(
                     "^unix:.*/|^(127\\.0\\.0\\.1|\\[::1])(?=:)", address.startsWith("unix:") ? "" : "localhost");
             return new Pool(output.addPool(name.replaceFirst("\\.sock(et)?$", ""), pool), endpoints.size(), isLocal);
         });
+    }
+
+    private static Object endpoint(String address, OutputMap options) {
+        if (options.has("srv")) {
+            return options;
+        }
+        return options.isEmpty() ? address : OutputMap.of("address", address).putAll(options);
+    }
+
+    /** nginx asks its {@code resolver} for the names that it resolves at run time. */
+    private void reportResolver() {
+        resolvers.forEach(resolver ->
+                resolver.entry().differs("Headgate resolves names with /etc/hosts and the system's name servers."));
     }
 
     private String address(NginxDirective directive, String text, int defaultPort) {
@@ -119,7 +138,7 @@ final class NginxPools {
         if (!address.matches("(\\[[0-9A-Fa-f:.]+]|[\\w.-]+):[0-9]{1,5}")) {
             throw new UntranslatableException(directive, text + " is neither an upstream nor an address with a port.");
         }
-        return address.toLowerCase(Locale.ROOT).replaceFirst("^0\\.0\\.0\\.0:", "127.0.0.1:");
+        return address.toLowerCase(Locale.ROOT);
     }
 
     /** Adds the policies of an upstream to its pool, and returns its endpoints with their options. */
@@ -130,6 +149,7 @@ final class NginxPools {
                 switch (directive.name()) {
                     case "server" -> server(directive.use(), pool, endpoints);
                     case "least_conn", "least_time", "random", "ip_hash", "hash" -> policy(directive.use(), pool);
+                    case "sticky" -> sticky(directive.use(), pool);
                     default -> {}
                 }
             });
@@ -145,8 +165,14 @@ final class NginxPools {
             server.entry().differs("The server is down, so the pool leaves it out.");
             return;
         }
-        if (server.option("service").isPresent()) {
-            throw new UntranslatableException(server, "Headgate does not resolve SRV records. List the endpoints.");
+        if (server.args().contains("resolve")) {
+            reportResolver();
+        }
+        String service = server.option("service").orElse(null);
+        if (service != null) {
+            String name = (service.contains(".") ? service : "_" + service + "._tcp") + "." + server.arg(0);
+            endpoints.put(name, OutputMap.of("srv", name));
+            return;
         }
         String address = address(server, server.arg(0), 80);
         long weight = server.option("weight")
@@ -162,6 +188,9 @@ final class NginxPools {
         }
         if (server.args().contains("backup")) {
             options.put("backup", true);
+        }
+        if (server.args().contains("drain")) {
+            options.put("drain", true);
         }
         endpoints.put(address, options);
         server.option("max_conns")
@@ -187,6 +216,27 @@ final class NginxPools {
                         ? "off"
                         : OutputMap.of("consecutive-failures", Math.min(failures, 1_000))
                                 .put("base", Duration.ofSeconds(Math.min(seconds, 3_600))));
+    }
+
+    /** Covers nginx's own directive, and that of the module nginx-sticky-module-ng, which has only options. */
+    private static void sticky(NginxDirective sticky, OutputMap pool) {
+        String method = sticky.args().isEmpty() || sticky.arg(0).contains("=") ? "" : sticky.arg(0);
+        String name =
+                method.equals("cookie") ? sticky.arg(1) : sticky.option("name").orElse("route");
+        if (method.equals("learn") || method.equals("route")) {
+            name = "headgate-endpoint";
+            sticky.entry()
+                    .differs("Headgate keeps clients on their endpoints with a cookie of its own. For clients without"
+                            + " cookies, use persistence.header.");
+        } else if (sticky.option("domain").isPresent()
+                || !sticky.option("path").orElse("/").equals("/")) {
+            sticky.entry().differs("The cookie is valid for all paths of one host.");
+        }
+        OutputMap persistence = pool.map("persistence").put("cookie", name);
+        sticky.option("expires")
+                .map(time -> time.equals("max") ? MAX_COOKIE_TTL : NginxValues.time(sticky, time))
+                .ifPresent(time -> persistence.put(
+                        "ttl", Duration.ofSeconds(Math.clamp(time.toSeconds(), 1, MAX_COOKIE_TTL.toSeconds()))));
     }
 
     private static void policy(NginxDirective policy, OutputMap pool) {

@@ -34,6 +34,7 @@ final class NginxTranslation {
     final NginxScope top;
     final NginxPools pools;
     final NginxLimits limits;
+    final NginxLogs logs;
     final NginxAccess access = new NginxAccess();
     final PathCaptures captures = new PathCaptures();
     final Lookups lookups;
@@ -58,6 +59,7 @@ final class NginxTranslation {
         this.output = output;
         this.top = top;
         this.prefix = prefix;
+        logs = new NginxLogs(this, top);
         pools = new NginxPools(output, top, this::file);
         limits = new NginxLimits(output, top);
         lookups = new Lookups(this, output);

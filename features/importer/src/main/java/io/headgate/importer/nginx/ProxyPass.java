@@ -200,6 +200,7 @@ final class ProxyPass {
             headers.addCookies();
         }
         StaticContent.charset(request).ifPresent(charset -> route.put("charset", charset));
+        buffering();
         timeouts();
         retries(pool);
         scope.all("mirror").forEach(mirror -> ResponseFilters.attempt(() -> mirror(mirror)));
@@ -382,6 +383,20 @@ final class ProxyPass {
         boolean hasUri = !url.uri().equals(ValueTemplate.EMPTY);
         return Optional.of(OutputMap.of("from", hasUri ? pass.arg(0) : pass.arg(0) + "/")
                 .put("to", hasUri ? ConditionalRoute.encoded(prefix()) : "/"));
+    }
+
+    /** nginx buffers both directions by default, except for gRPC. */
+    private void buffering() {
+        if (module.equals("grpc")) {
+            return;
+        }
+        boolean requests = scope.value(module + "_request_buffering", "on").equalsIgnoreCase("on");
+        boolean responses = scope.value(module + "_buffering", "on").equalsIgnoreCase("on");
+        if (requests && responses) {
+            route.put("buffer", true);
+        } else if (requests || responses) {
+            route.put("buffer", OutputMap.of(requests ? "request" : "response", true));
+        }
     }
 
     private void timeouts() {

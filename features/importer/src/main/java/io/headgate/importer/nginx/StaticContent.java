@@ -87,6 +87,9 @@ final class StaticContent {
         for (List<String> variant : PRECOMPRESSED) {
             if (scope.isOn(variant.getFirst())) {
                 files.add("precompressed", variant.getLast());
+                if (scope.value(variant.getFirst(), "on").equals("always")) {
+                    files.put("precompressed-always", true);
+                }
             }
         }
         var types = new FileTypes(request);
@@ -117,8 +120,9 @@ final class StaticContent {
         DocumentRoot root = DocumentRoot.of(request);
         boolean isOnlyUri = names.equals(List.of("$uri", "$uri/")) || names.equals(List.of("$uri"));
         var files = new OutputMap();
-        for (String name : isOnlyUri ? List.of("$uri") : names) {
-            DocumentRoot.RootedPath file = root.split(root.tried(tryFiles, name));
+        List<ValueTemplate> fileNames = (isOnlyUri ? List.of("$uri") : names)
+                .stream().map(name -> root.tried(tryFiles, name)).toList();
+        for (DocumentRoot.RootedPath file : root.split(fileNames)) {
             ValueTemplate path = request.bindPath(isOnlyUri ? root.directive() : tryFiles, file.path());
             files.put("root", file.root());
             if (!isOnlyUri) {
@@ -130,6 +134,7 @@ final class StaticContent {
         }
         if (names.stream().anyMatch(name -> name.endsWith("/"))) {
             addIndex(files);
+            addListing(files);
         } else {
             files.put("index", List.of());
         }
@@ -188,6 +193,20 @@ final class StaticContent {
         }
         if (names.stream().anyMatch(this::mightLeaveLocation)) {
             files.put("index-redirect", true);
+        }
+    }
+
+    private void addListing(OutputMap files) {
+        if (scope.isOn("fancyindex")) {
+            scope.use("fancyindex").ifPresent(it -> it.entry().differs("A listing has Headgate's own layout."));
+            files.put("listing", true);
+        } else if (scope.isOn("autoindex") && !files.has("no-index")) {
+            String format = scope.value("autoindex_format", "html");
+            if (format.matches("html|json")) {
+                files.put("listing", format.equals("html") ? true : format);
+            } else {
+                scope.use("autoindex_format").ifPresent(it -> it.entry().unsupported("A listing is HTML or JSON."));
+            }
         }
     }
 

@@ -11,10 +11,20 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** Translates the servers of a {@code stream} block into TCP and UDP listeners. Confined to one import. */
 final class StreamServers {
     private static final Duration PROXY_TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(60);
+
+    private static final Pattern PORT_RANGE = Pattern.compile("((?:.*:)?)([0-9]{1,5})-([0-9]{1,5})");
+
+    /** Each port becomes a listener. */
+    private static final int MAX_PORTS = 1_000;
 
     private record Socket(NginxListeners.Address address, String protocol) {}
 
@@ -45,28 +55,61 @@ final class StreamServers {
     }
 
     private boolean isRestricted(NginxScope server) {
-        List<NginxDirective> rules = server.declaring("allow", "deny")
-                .map(scope -> scope.own("deny"))
-                .orElse(List.of());
-        rules.forEach(deny -> deny.entry().denied("A TCP or UDP listener has no access list. Use a firewall."));
         long unknown = server.chain().stream()
                 .filter(scope -> translation.access.unknownIn(scope.block()).isPresent())
                 .count();
-        return !rules.isEmpty() || unknown > 0;
+        List<NginxDirective> denied = new ArrayList<>();
+        BiConsumer<NginxDirective, String> deny = (directive, advice) -> {
+            directive.entry().denied(advice);
+            denied.add(directive);
+        };
+        server.find("ssl_ocsp")
+                .filter(ocsp -> !ocsp.arg(0).equals("off"))
+                .ifPresent(ocsp -> deny.accept(ocsp, "Headgate checks revocation only with a CRL."));
+        server.find("ssl_verify_client")
+                .filter(verify -> verify.arg(0).equals("on") && NginxClientAuth.policy(translation, server) == null)
+                .ifPresent(verify -> deny.accept(verify, "Name the trusted CAs with ssl_client_certificate."));
+        if (server.all("set_real_ip_from").isEmpty()
+                && server.own("listen").stream()
+                        .anyMatch(listen -> listen.args().contains("proxy_protocol"))) {
+            server.all("deny")
+                    .forEach(rule -> deny.accept(
+                            rule, "nginx tests the proxy's address, and Headgate the client's. Add set_real_ip_from."));
+        }
+        return unknown > 0 || !denied.isEmpty();
     }
 
     private static Map<Socket, List<NginxDirective>> sockets(NginxScope server) {
         Map<Socket, List<NginxDirective>> sockets = new LinkedHashMap<>();
         for (NginxDirective listen : server.own("listen")) {
-            if (listen.args().contains("ssl")) {
-                throw new UntranslatableException(
-                        listen, "A TCP listener passes TLS through. Terminate it at the endpoints.");
+            for (NginxDirective single : eachPort(listen.use())) {
+                var socket = new Socket(
+                        NginxListeners.Address.of(single).socket(),
+                        listen.args().contains("udp") ? "udp" : "tcp");
+                sockets.computeIfAbsent(socket, _ -> new ArrayList<>()).add(single);
             }
-            var socket = new Socket(
-                    NginxListeners.Address.of(listen).socket(), listen.args().contains("udp") ? "udp" : "tcp");
-            sockets.computeIfAbsent(socket, _ -> new ArrayList<>()).add(listen.use());
         }
         return sockets;
+    }
+
+    /** Returns a directive for each port of a range such as {@code 8000-8010}. */
+    private static List<NginxDirective> eachPort(NginxDirective listen) {
+        Matcher range = PORT_RANGE.matcher(listen.arg(0));
+        if (!range.matches()) {
+            return List.of(listen);
+        }
+        int first = Integer.parseInt(range.group(2));
+        int last = Integer.parseInt(range.group(3));
+        if (last < first || last - first >= MAX_PORTS) {
+            throw new UntranslatableException(listen, "A range may have " + MAX_PORTS + " ports.");
+        }
+        return IntStream.rangeClosed(first, last)
+                .mapToObj(port -> {
+                    List<String> args = new ArrayList<>(listen.args());
+                    args.set(0, range.group(1) + port);
+                    return new NginxDirective(listen.name(), args, List.of(), listen.entry());
+                })
+                .toList();
     }
 
     private void listener(NginxScope server, Socket socket, List<NginxDirective> listens) {
@@ -76,11 +119,21 @@ final class StreamServers {
         OutputMap listener = OutputMap.of("bind", socket.address().bind(listens))
                 .put("protocol", socket.protocol())
                 .source(server.block().entry());
-        if (pass.arg(0).contains("$")) {
-            byServerName(server, pass, listener);
+        boolean isTls = listens.stream().anyMatch(listen -> listen.args().contains("ssl"));
+        String destination = pass.arg(0)
+                .replace("$server_port", String.valueOf(socket.address().port()));
+        if (destination.contains("$")) {
+            byServerName(server, pass, listener, isTls);
         } else {
-            listener.put("pool", pool(server, pass, pass.arg(0)));
+            listener.put("pool", pool(server, pass, destination));
         }
+        if (isTls) {
+            terminateTls(server, listener, listens.getFirst());
+        }
+        listener.map("access").putAll(NginxAccess.ofStream(server));
+        server.all("access_log").stream()
+                .filter(log -> !log.use().arg(0).equals("off"))
+                .forEach(log -> log.entry().differs("Headgate counts TCP and UDP sessions, but does not log them."));
         if (listens.stream().anyMatch(listen -> listen.args().contains("proxy_protocol"))) {
             new NginxListeners(translation).trustedProxies(listener, List.of(server), listens);
         }
@@ -90,10 +143,23 @@ final class StreamServers {
                 socket.protocol() + "-" + socket.address().port(), listener);
     }
 
-    private void byServerName(NginxScope server, NginxDirective pass, OutputMap listener) {
+    private void terminateTls(NginxScope server, OutputMap listener, NginxDirective listen) {
+        new ListenerTls(translation, server, List.of(server)).addTo(listener);
+        if (!listener.has("certificates")) {
+            throw new UntranslatableException(listen, "Give the listener certificates, or tls.issuer and tls.names.");
+        }
+        server.use("ssl_alpn").ifPresent(alpn -> listener.map("tls").put("alpn", alpn.args()));
+        Duration handshake =
+                server.use("ssl_handshake_timeout").map(NginxValues::time).orElse(HANDSHAKE_TIMEOUT);
+        listener.map("timeouts").put("head", NginxListeners.atLeastASecond(handshake));
+    }
+
+    private void byServerName(NginxScope server, NginxDirective pass, OutputMap listener, boolean isTls) {
         NginxDirective map = translation
                 .table(pass.arg(0).substring(1).toLowerCase(Locale.ROOT))
-                .filter(table -> table.arg(0).equals("$ssl_preread_server_name") && server.isOn("ssl_preread"))
+                .filter(table -> isTls
+                        ? table.arg(0).equals("$ssl_server_name")
+                        : table.arg(0).equals("$ssl_preread_server_name") && server.isOn("ssl_preread"))
                 .orElseThrow(() -> new UntranslatableException(
                         pass, "A TCP listener chooses a pool only by the TLS server name."));
         for (NginxDirective row : map.use().children()) {
@@ -115,6 +181,9 @@ final class StreamServers {
         OutputMap settings = translation.pools.settings(server, "proxy");
         if (server.isOn("proxy_protocol")) {
             settings.put("proxy-protocol", server.value("proxy_protocol", "on").equals("v2") ? "v2" : "v1");
+        }
+        if (server.isOn("proxy_ssl")) {
+            settings.put("tls", translation.pools.tls(server, "proxy", pass, destination));
         }
         return translation.pools.pool(pass, destination, 0, settings).name();
     }

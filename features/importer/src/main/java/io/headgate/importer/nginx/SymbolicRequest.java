@@ -315,6 +315,7 @@ final class SymbolicRequest {
         trail.stream()
                 .filter(directive -> trail.size() == 1 || !directive.name().equals("return"))
                 .forEach(directive -> commented.source(directive.entry()));
-        return new ConditionalRoute(List.of(), capturing, commented.putAll(body));
+        server.translation.logs.addTo(commented.putAll(body), this);
+        return new ConditionalRoute(List.of(), capturing, commented);
     }
 }

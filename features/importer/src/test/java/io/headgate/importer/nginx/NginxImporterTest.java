@@ -86,7 +86,7 @@ final class NginxImporterTest {
 
                 listeners:
                   # nginx.conf:1: server
-                  http: { bind: "0.0.0.0:80" }
+                  http: { bind: "0.0.0.0:80", timeouts: { head: 1m, idle: 75s, body: 1m }, header-underscores: drop }
 
                 hosts:
                   # nginx.conf:1: server
@@ -95,11 +95,15 @@ final class NginxImporterTest {
                     headers: { response: { remove: [x-accel-buffering, x-accel-charset, x-accel-expires, x-accel-limit-rate] } }
                     routes:
                       # nginx.conf:4: location /
-                      - { pool: localhost-3000, max-body: 1MiB }
+                      - { pool: localhost-3000, buffer: true, max-body: 1MiB }
 
                 pools:
                   # nginx.conf:5: proxy_pass http://127.0.0.1:3000
                   localhost-3000: { timeouts: { connect: 1m }, endpoints: ["127.0.0.1:3000"] }
+
+                access-log:
+                  path: "-"
+                  format: combined
                 """);
         assertThat(result.isSuccess()).isTrue();
     }
@@ -389,16 +393,16 @@ final class NginxImporterTest {
     }
 
     @Test
-    void aStreamServerWithAnAccessListIsLeftOut() throws IOException {
+    void aStreamServerThatMayRestrictAccessInAnUnknownWayIsLeftOut() throws IOException {
         ImportResult result = imported("""
                 stream {
-                    server { listen 5432; allow 10.0.0.0/8; deny all; proxy_pass 10.0.0.1:5432; }
+                    server { listen 5432; js_access check; proxy_pass 10.0.0.1:5432; }
                     server { listen 53 udp; proxy_timeout 5s; proxy_pass 10.0.0.2:53; }
                 }
                 """);
 
         assertThat(output(result)).doesNotContain("5432").contains("protocol: udp", "idle: 5s");
-        assertThat(reported(result, Verdict.DENIED)).contains("deny all");
+        assertThat(reported(result, Verdict.DENIED)).contains("js_access check");
     }
 
     @Test

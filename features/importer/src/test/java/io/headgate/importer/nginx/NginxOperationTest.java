@@ -1,0 +1,197 @@
+package io.headgate.importer.nginx;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.importer.ImportResult;
+import io.headgate.importer.source.Finding;
+import io.headgate.importer.source.Verdict;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the settings that single requests do not show: buffering, logs, connections, and TCP listeners. */
+final class NginxOperationTest {
+    private static final String PASS = "proxy_pass http://10.0.0.1:9000;";
+
+    @TempDir
+    private Path directory = Path.of("");
+
+    private ImportResult imported(String text) throws IOException {
+        ImportResult result =
+                ImportResult.of(new NginxImporter(), Files.writeString(directory.resolve("nginx.conf"), text));
+        assertThat(result.isValid())
+                .as("%s%n%s", result.problems(), result.yaml())
+                .isTrue();
+        return result;
+    }
+
+    /** Returns the output on one line, without comments, braces and commas. */
+    private String output(String text) throws IOException {
+        return imported(text).yaml().replaceAll("(?m)^ *#.*|\\{ | }|,", "").replaceAll("\\s+", " ");
+    }
+
+    private List<String> reported(String text, Verdict verdict) throws IOException {
+        return imported(text).findings().stream()
+                .filter(finding -> finding.verdict() == verdict)
+                .map(Finding::directive)
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', buffer: true",
+        "proxy_buffering off;, buffer: request: true",
+        "proxy_request_buffering off;, buffer: response: true",
+        "fastcgi_buffering off;, buffer: true"
+    })
+    void bodiesAreBufferedAsInNginx(String setting, String expected) throws IOException {
+        assertThat(output("location / { " + PASS + setting + " }")).contains(expected);
+    }
+
+    @Test
+    void grpcAndUnbufferedLocationsStream() throws IOException {
+        assertThat(output("""
+                        location /a/ { grpc_pass 10.0.0.1:9000; }
+                        location /b/ { proxy_pass http://10.0.0.2; proxy_buffering off; proxy_request_buffering off; }
+                        """)).doesNotContain(" buffer:");
+    }
+
+    @Test
+    void eachLogStaysWithItsBlock() throws IOException {
+        String output = output("""
+                http {
+                    access_log /logs/all.log;
+                    server { server_name a.example; access_log /logs/$server_name.log;
+                        location /1 { return 204; } location /2 { return 204; }
+                        location /quiet { access_log off; return 204; }
+                    }
+                    server { server_name b.example; return 204; }
+                }
+                """);
+
+        assertThat(output)
+                .containsOnlyOnce("access-log: path: /logs/all.log format: combined")
+                .containsOnlyOnce("access-log: path: /logs/a.example.log format: combined routes:")
+                .containsPattern("/quiet respond: status: 204 [^/]*access-log: \"?off");
+    }
+
+    @Test
+    void aLogKeepsItsFormatConditionAndSyslogServer() throws IOException {
+        assertThat(output("""
+                        log_format short escape=json '$status ' '$request_time';
+                        map $status $failed { ~^[45] 1; }
+                        server { access_log syslog:server=10.0.0.9,tag=web short if=$failed; return 204; }
+                        """))
+                .contains("syslog: address: \"10.0.0.9:514\" tag: web")
+                .contains("template: \"${status} ${duration}\" escape: json", "if: template: \"${map.failed}\"");
+    }
+
+    @Test
+    void noLogIsNamedAfterTheRequest() throws IOException {
+        String source = "server { access_log /logs/$host.log; return 204; }";
+
+        assertThat(output(source)).contains("path: /logs/all.log");
+        assertThat(reported(source, Verdict.DIFFERS)).containsExactly("access_log /logs/$host.log");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "chunked_transfer_encoding, on, off",
+        "proxy_ignore_client_abort, off, on",
+        "proxy_buffer_size, 64k, 128k",
+        "ssl_stapling, off, on",
+        "gzip_proxied, any, expired",
+        "server_name_in_redirect, off, on",
+        "error_log, stderr, /var/log/nginx/error.log"
+    })
+    void aSettingIsUnnecessaryOnlyIfNobodyCanTell(String name, String same, String other) throws IOException {
+        String source = "server { " + name + " %s; return 204; }";
+
+        assertThat(reported(source.formatted(same), Verdict.UNNECESSARY)).containsExactly(name + " " + same);
+        assertThat(reported(source.formatted(other), Verdict.DIFFERS)).containsExactly(name + " " + other);
+    }
+
+    @Test
+    void headersWithUnderscoresAreDroppedUnlessAServerKeepsThem() throws IOException {
+        String keeping = "server { server_name a.example; underscores_in_headers on; }";
+
+        assertThat(output("server {}")).contains("header-underscores: drop");
+        assertThat(output(keeping)).doesNotContain("header-underscores");
+        assertThat(reported("server {}" + keeping, Verdict.DIFFERS)).containsExactly("underscores_in_headers on");
+    }
+
+    @Test
+    void asManyWebSocketsFitAsInNginx() throws IOException {
+        String source =
+                "worker_processes 2; events { worker_connections 30000; } http { server { location / { %s } } }";
+
+        assertThat(output(source.formatted(PASS + "proxy_set_header Upgrade $http_upgrade;")))
+                .contains("limits: connections: 30000 requests: 30000");
+        assertThat(output(source.formatted(PASS))).containsOnlyOnce("connections: 30000");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            location /srv/uploads/ { internal; root /; }                  | root: /srv/uploads path: template: "${rest}"
+            location /app/ { alias /; try_files /a/b/x.html /a/y.html =404; } | root: /a try: [/b/x.html /y.html]
+            location /pub/ { root /srv; autoindex on; }                   | root: /srv listing: true
+            location / { root /srv; gzip_static always; }                 | precompressed-always: true
+            location = /status { stub_status; allow ::1; deny all; }      | stats: nginx access: allow: ["::1/128"]
+            """)
+    void contentIsTranslated(String location, String expected) throws IOException {
+        assertThat(output(location)).contains(expected);
+        assertThat(reported(location, Verdict.UNSUPPORTED)).isEmpty();
+    }
+
+    @Test
+    void theWholeFileSystemIsNeverServed() throws IOException {
+        String source = "location /files/ { alias /; }";
+
+        assertThat(reported(source, Verdict.UNSUPPORTED)).containsExactly("alias /");
+        assertThat(output(source)).contains("status: 501").doesNotContain("files:");
+    }
+
+    @Test
+    void anUpstreamKeepsItsServiceAndStickySessions() throws IOException {
+        assertThat(output("""
+                        upstream app { server app.example service=http resolve; sticky cookie node expires=1h; }
+                        location / { proxy_pass http://app; }
+                        """)).contains("persistence: cookie: node ttl: 1h", "srv: _http._tcp.app.example");
+    }
+
+    @Test
+    void aStreamServerKeepsItsTlsAndAccessRules() throws IOException {
+        assertThat(output("""
+                        stream { server {
+                            listen 6380 ssl; ssl_certificate /a.pem; ssl_certificate_key /a.key;
+                            ssl_verify_client on; ssl_client_certificate /ca.pem;
+                            allow 10.0.0.0/8; deny all;
+                            proxy_pass 10.0.0.1:6379; proxy_ssl on;
+                        } }
+                        """))
+                .contains("protocol: tcp", "cert: /a.pem", "client-auth: ca: /ca.pem", "tls: verify: false")
+                .containsPattern("access: allow: \\[\"?10.0.0.0/8");
+    }
+
+    @Test
+    void eachPortOfARangeBecomesAListener() throws IOException {
+        assertThat(output("stream { server { listen 7000-7001; proxy_pass 10.0.0.1:$server_port; } }"))
+                .contains("0.0.0.0:7000", "0.0.0.0:7001", "10.0.0.1:7000", "10.0.0.1:7001");
+    }
+
+    @Test
+    void aStreamRuleForTheProxysAddressIsDenied() throws IOException {
+        String source = """
+                stream { server { listen 81 proxy_protocol; allow 10.0.0.1; deny all; proxy_pass 10.0.0.2:81; }
+                    server { listen 82; proxy_pass 10.0.0.2:82; } }
+                """;
+
+        assertThat(reported(source, Verdict.DENIED)).contains("deny all");
+        assertThat(output(source)).doesNotContain(":81");
+    }
+}
