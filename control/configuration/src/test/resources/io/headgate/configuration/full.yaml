@@ -7,6 +7,16 @@ sites:
 data-stores:
   orders: { initial-writer: west }
 
+maps:
+  frame:
+    key: "${response-header.content-type}"
+    match: prefix
+    ignore-case: true
+    entries: { text/html: DENY }
+    file: types.map
+    patterns: [{ regex: ".*xml.*", value: SAMEORIGIN }]
+    default: ""
+
 admin:
   bind: "127.0.0.1:9901"
   cert: shop.pem
@@ -214,6 +224,10 @@ hosts:
     headers:
       request: { set: { x-real-ip: { template: "${client}" } } }
       success: { set: { x-content-type-options: nosniff } }
+      rules:
+        - match: { path: /admin }
+          request: { replace: [{ name: cookie, regex: "debug=[^;]*", with: "" }] }
+          response: { set: { x-frame-options: { template: "${map.frame}" } } }
     compress:
       encodings: [br, gzip]
       types: [text/*, application/json]

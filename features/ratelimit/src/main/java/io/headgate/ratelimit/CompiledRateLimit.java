@@ -1,6 +1,7 @@
 package io.headgate.ratelimit;
 
 import io.headgate.configuration.model.RateLimitConfig;
+import io.headgate.configuration.model.RateLimitConfig.KeyPart;
 import io.headgate.configuration.model.RateLimitConfig.Quota;
 import io.headgate.configuration.model.RateLimitConfig.Scope;
 import io.headgate.limit.KeyBans;
@@ -44,9 +45,10 @@ final class CompiledRateLimit {
         this.config = config;
         // A global limit keeps its share when its key changes. The new keys are simply unused.
         boolean continues = before != null
-                && (config.scope() == Scope.GLOBAL || before.config.key().equals(config.key()));
+                && (config.scope() == Scope.GLOBAL
+                        || KeyPart.written(before.config.key()).equals(KeyPart.written(config.key())));
         quotas = RateLimitState.of(config, before != null && continues ? before.quotas : null, hash, nowNanos);
-        key = new LimitKey(config.key(), config.missing(), config.exempt());
+        key = new LimitKey(config.key(), config.missing(), config.exempt(), config.plans());
         responses = new LimitResponses(config.declaredName(), config.feedback());
         isPlain = config.plans() == null
                 && config.quota().isMetered()

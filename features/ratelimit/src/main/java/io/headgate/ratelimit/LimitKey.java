@@ -3,13 +3,16 @@ package io.headgate.ratelimit;
 import io.headgate.configuration.model.CidrBlock;
 import io.headgate.configuration.model.RateLimitConfig.KeyPart;
 import io.headgate.configuration.model.RateLimitConfig.Missing;
+import io.headgate.configuration.model.RateLimitConfig.Plans;
 import io.headgate.configuration.network.NetworkReader;
 import io.headgate.limit.SecretHash;
 import io.headgate.proxy.filter.FilterResult;
 import io.headgate.proxy.message.CidrSet;
 import io.headgate.proxy.message.LocalResponse;
+import io.headgate.proxy.template.Template;
 import java.net.InetAddress;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The key of a limit, compiled: it finds the keys of a request, and hashes or describes them. Immutable.
@@ -21,7 +24,7 @@ public final class LimitKey {
     /** The keys of one request. Clients repeat a header or cookie by accident, but not more often than this. */
     public static final int MAX_KEYS = 8;
 
-    /** The result for a request with more than {@link #MAX_KEYS}. */
+    /** The result for a request with more than {@link #MAX_KEYS}, or for which a map gives up. */
     public static final FilterResult.Respond TOO_MANY = new FilterResult.Respond(LocalResponse.error(400, "limited"));
 
     private final List<KeyPart> parts;
@@ -29,7 +32,15 @@ public final class LimitKey {
     private final Missing missing;
     private final CidrSet exempt;
 
+    /** The map that selects the limit's plan, or null. */
+    private final @Nullable Template planMap;
+
     public LimitKey(List<KeyPart> parts, Missing missing, List<CidrBlock> exempt) {
+        this(parts, missing, exempt, /* plans= */ null);
+    }
+
+    public LimitKey(List<KeyPart> parts, Missing missing, List<CidrBlock> exempt, @Nullable Plans<?> plans) {
+        planMap = plans != null && plans.selector() instanceof KeyPart.Mapped mapped ? mapped.value() : null;
         this.parts = List.copyOf(parts);
         extractors = parts.stream().map(LimitKeyExtractor::of).toArray(LimitKeyExtractor[]::new);
         this.missing = missing;
@@ -46,6 +57,10 @@ public final class LimitKey {
             return 0;
         }
         sink.hash().begin();
+        if (planMap != null && request.valueOf(planMap) == null) {
+            // The limit's own rate may be higher than that of the plan that could not be determined.
+            return MAX_KEYS + 1;
+        }
         int keys = read(request, variant, sink);
         if (keys > 0) {
             return keys;

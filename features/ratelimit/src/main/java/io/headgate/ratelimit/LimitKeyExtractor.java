@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Extracts one part of a rate limit key, such as the client address or a header, from a request. Immutable; allocates
- * only for the authenticated user and for query parameters.
+ * only for the authenticated user, query parameters and maps.
  *
  * <p>What a client can write in several ways is one key: a host in capitals, a header name that some endpoints treat
  * as the configured one, a cookie in quotes. Otherwise a client would have a quota for each spelling.
@@ -54,6 +54,7 @@ interface LimitKeyExtractor {
             case KeyPart.Path(var segments) -> single(new PathTemplateKey(segments)::read);
             case KeyPart.User() -> (request, index, sink) -> user(request.user(), index, sink);
             case KeyPart.Claim(var name) -> (request, index, sink) -> claim(request.user(), name, index, sink);
+            case KeyPart.Mapped(var _, var map) -> new MappedKey(map);
         };
     }
 
@@ -84,6 +85,7 @@ interface LimitKeyExtractor {
                     sink.text(its, 0, its.length);
                 }
             }
+            case KeyPart.Mapped(var _, var map) -> new MappedKey(map).write(octets, sink);
             case KeyPart.Header _, KeyPart.Claim _ -> sink.secret(octets, 0, octets.length);
             case KeyPart.Query _ -> QueryKey.write(octets, sink);
             case KeyPart.Cookie _ -> unquoted(octets, 0, octets.length, sink);

@@ -8,6 +8,8 @@ import io.headgate.http.RequestHead;
 import io.headgate.http.RequestPath;
 import io.headgate.proxy.filter.AuthenticatedUser;
 import io.headgate.proxy.filter.FilterContext;
+import io.headgate.proxy.template.Expansion;
+import io.headgate.proxy.template.Template;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 public final class LimitRequest {
     private @Nullable FilterContext context;
     private byte[] route = {};
+    /** Null until a limit of this request needs a map. */
+    private @Nullable Expansion variables;
 
     /** Returns the value of the key part {@code route}. */
     public static byte[] routeKey(HostConfig host, RouteConfig route) {
@@ -27,6 +31,7 @@ public final class LimitRequest {
     public void set(FilterContext context, byte[] route) {
         this.context = context;
         this.route = route;
+        variables = null;
     }
 
     RequestHead head() {
@@ -44,6 +49,15 @@ public final class LimitRequest {
     @Nullable
     AuthenticatedUser user() {
         return context().user();
+    }
+
+    /** Returns the value of a map, or null if its lookup has reached a limit. */
+    @Nullable
+    String valueOf(Template map) {
+        if (variables == null) {
+            variables = Expansion.of(context());
+        }
+        return map.expand(variables);
     }
 
     byte[] route() {

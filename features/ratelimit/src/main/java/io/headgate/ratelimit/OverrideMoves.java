@@ -1,6 +1,7 @@
 package io.headgate.ratelimit;
 
 import io.headgate.configuration.model.RateLimitConfig;
+import io.headgate.configuration.model.RateLimitConfig.KeyPart;
 import io.headgate.configuration.model.RateLimitConfig.Quota;
 import io.headgate.limit.BucketBalances;
 import io.headgate.limit.SecretHash;
@@ -35,7 +36,7 @@ final class OverrideMoves {
     /** Records the tokens of the keys that gain or lose an override. To be called before the limit changes. */
     void record(RunningRateLimit limit, RateLimitConfig next) {
         RateLimitConfig before = limit.plan().config();
-        if (!before.key().equals(next.key()) || before.scope() != next.scope()) {
+        if (!KeyPart.written(before.key()).equals(KeyPart.written(next.key())) || before.scope() != next.scope()) {
             return;
         }
         for (String key : next.overrides().keySet()) {

@@ -62,6 +62,7 @@ final class RateLimitedProxy implements AutoCloseable {
     private final HttpClient client;
     private final int port;
     private long revision;
+    private String maps = "";
 
     RateLimitedProxy(HttpClient.Version version) throws IOException, GeneralSecurityException {
         this.version = version;
@@ -108,6 +109,11 @@ final class RateLimitedProxy implements AutoCloseable {
         this.limits.adopt(swapHost(limits, host, ""));
     }
 
+    /** Gives the following configurations these maps. */
+    void useMaps(String entries) {
+        maps = entries;
+    }
+
     private Configuration swapHost(String limits, String host, String pool) throws IOException {
         String text = """
                 listeners:
@@ -118,7 +124,7 @@ final class RateLimitedProxy implements AutoCloseable {
                   api: { endpoints: ["127.0.0.1:%d"], %s }
                   free: { endpoints: ["127.0.0.1:%d"] }
                 """.formatted(port, CERTIFICATE, limits, host, endpoint.port(), pool, endpoint.port());
-        return switch (ConfigReader.read("front.yaml", text)) {
+        return switch (ConfigReader.read("front.yaml", text + "maps: { " + maps + " }\n")) {
             case ConfigResult.Valid(Configuration configuration, var _) -> {
                 proxy.swap(compiler.compile(configuration, ++revision));
                 yield configuration;

@@ -102,6 +102,7 @@ final class MetricsTest {
         topics: { orders: {} }
         data-stores: { orders: { initial-writer: east } }
         subscriptions: { billing: { topic: orders, pool: api } }
+        maps: { tier: { key: "${host}", entries: { a: b } } }
         authenticators: { sso: { forward: { pool: api, path: /auth } } }
         limits:
           all: { rate: 10/s }

@@ -231,6 +231,7 @@ public record NodeStatus(
                             "Routes of every host, in configuration order.",
                             RouteRow.RELATION,
                             NodeStatus::routes),
+                    rows("maps", "Lookup maps, in configuration order.", LookupMapRow.RELATION, LookupMapRow::of),
                     reportedRows("limits", "Rate limits, in configuration order.", RateLimitRow.RELATION),
                     reportedPart(
                             "shares",

@@ -5,6 +5,7 @@ import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.NamedLimit;
 import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.model.RateLimitConfig.KeyPart;
+import io.headgate.proxy.template.Variable;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -21,6 +22,8 @@ final class SecretParameters {
             for (KeyPart part : limit.keyParts()) {
                 if (part instanceof KeyPart.Query(var name)) {
                     names.add(name);
+                } else if (part instanceof KeyPart.Mapped mapped) {
+                    names.addAll(mapped.value().arguments(Variable.PARAMETER));
                 }
             }
         }

@@ -5,12 +5,14 @@ import io.headgate.configuration.model.RateLimitConfig.KeyPart;
 import io.headgate.configuration.model.RateLimitConfig.Missing;
 import io.headgate.configuration.model.RateLimitConfig.Plans;
 import io.headgate.configuration.network.NetworkReader;
+import io.headgate.configuration.template.TemplateConfig;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.TextRule;
 import io.headgate.configuration.yaml.YamlSection;
 import io.headgate.configuration.yaml.YamlValue;
 import io.headgate.configuration.yaml.YamlValue.Named;
 import io.headgate.configuration.yaml.YamlValue.Reader;
+import io.headgate.proxy.template.Template;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,7 +34,8 @@ public final class LimitKeyReader {
             "query:NAME",
             "path:/TEMPLATE",
             "user",
-            "claim:NAME");
+            "claim:NAME",
+            "map:NAME");
     private static final String KEY_EXPECTED = "one of " + String.join(", ", WORDS);
     private static final TextRule KEY = new TextRule(TextRule.ANY.pattern(), 1_024, KEY_EXPECTED);
 
@@ -143,6 +146,8 @@ public final class LimitKeyReader {
             case "query:" -> named(rest, PARAMETER, value, KeyPart.Query::new);
             case "user" -> new KeyPart.User();
             case "claim:" -> named(rest, CLAIM, value, KeyPart.Claim::new);
+            case "map:" ->
+                TextRule.NAME.accepts(rest) ? mapped(rest, value) : value.wrong("the name of a map after the colon");
             case "path:" -> template(rest, value);
             default -> value.wrong(WORDS, KEY_EXPECTED);
         };
@@ -151,6 +156,11 @@ public final class LimitKeyReader {
     private static @Nullable KeyPart named(
             String name, TextRule rule, YamlValue value, Function<String, KeyPart> part) {
         return rule.accepts(name) ? part.apply(name) : value.wrong("a name after the colon: " + rule.expected());
+    }
+
+    private static @Nullable KeyPart mapped(String name, YamlValue value) {
+        Template template = TemplateConfig.readMapName(name, value);
+        return template == null ? null : new KeyPart.Mapped(name, template);
     }
 
     private static @Nullable KeyPart template(String text, YamlValue value) {

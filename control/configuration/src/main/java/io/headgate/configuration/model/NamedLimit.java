@@ -20,6 +20,10 @@ public sealed interface NamedLimit permits RateLimitConfig, ConcurrencyLimitConf
 
     /** Returns whether it reads the authenticated user, and therefore cannot run before authentication. */
     default boolean needsIdentity() {
-        return keyParts().stream().anyMatch(part -> part instanceof KeyPart.User || part instanceof KeyPart.Claim);
+        return keyParts().stream()
+                .anyMatch(part -> part instanceof KeyPart.User
+                        || part instanceof KeyPart.Claim
+                        || (part instanceof KeyPart.Mapped mapped
+                                && mapped.value().usesUser()));
     }
 }

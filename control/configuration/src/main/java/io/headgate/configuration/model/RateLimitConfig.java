@@ -4,6 +4,7 @@ import io.headgate.configuration.yaml.ConfigKeyword;
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.IntRange;
 import io.headgate.configuration.yaml.SourcePosition;
+import io.headgate.proxy.template.Template;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -271,6 +272,7 @@ public record RateLimitConfig(
                 case Query(var name) -> "query:" + name;
                 case User() -> "user";
                 case Claim(var name) -> "claim:" + name;
+                case Mapped(var name, var _) -> "map:" + name;
                 case Path(var segments) ->
                     segments.stream()
                             .map(segment -> "/" + (segment.isEmpty() ? "{}" : segment))
@@ -304,6 +306,18 @@ public record RateLimitConfig(
 
         /** A claim of the authenticated user. */
         record Claim(String name) implements KeyPart {}
+
+        /**
+         * The value of a map. A request for which it is empty lacks this part.
+         *
+         * @param value expands to that value
+         */
+        record Mapped(String name, Template value) implements KeyPart {}
+
+        /** Returns the parts as a file has them. A key stays the same when the content of one of its maps changes. */
+        static List<String> written(List<KeyPart> key) {
+            return key.stream().map(KeyPart::written).toList();
+        }
 
         /**
          * Segments of the path, where a template has names in braces: {@code /users/{user}}. What is behind the

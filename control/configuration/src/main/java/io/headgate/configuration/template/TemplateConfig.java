@@ -47,8 +47,7 @@ public record TemplateConfig(String text, Template.@Nullable Kind kind, Map<Stri
         }
 
         static Groups own(Supplier<Set<String>> defined) {
-            return new Groups(
-                    /* match= */ null, defined, "Only a value beside a regex can use groups, and only its own.");
+            return new Groups(/* match= */ null, defined, "Groups come only from a regex beside the value.");
         }
     }
 

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.template.EchoTestbed.Response;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests maps, groups of conditions and templates in bodies from the configuration to the wire. */
+@Tag("slow")
 final class MapRoutesTest {
     @AutoClose
     private final EchoTestbed bed;

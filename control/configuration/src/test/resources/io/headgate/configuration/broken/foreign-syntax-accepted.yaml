@@ -60,7 +60,7 @@ hosts:
 #> 28:54 hosts.a.routes[1].redirect.location: warning: $1 looks like a reference to a capture group, but Headgate takes it literally. Use ${1} in { template: ... }.
 #> 29:54 hosts.a.routes[2].redirect.location: warning: $request_uri looks like an nginx variable, but Headgate takes it literally. Use ${uri} in { template: ... }.
 #> 30:60 hosts.a.routes[3].rewrite.path: warning: $uri looks like an nginx variable, but Headgate takes it literally. Use ${path} in { template: ... }.
-#> 31:49 hosts.a.routes[4].respond.body: warning: {remote_host} looks like a Caddy placeholder, but Headgate takes it literally. Write a fixed value, or let the endpoint generate it.
+#> 31:49 hosts.a.routes[4].respond.body: warning: {remote_host} looks like a Caddy placeholder, but Headgate takes it literally. Use ${client} in { template: ... }.
 #> 32:26 hosts.a.routes[5].match.path: warning: /api/* matches only a literal *. Write the prefix /api, which covers all paths below it.
 #> 33:36 hosts.a.routes[6].match.path.prefix: warning: /* matches only a literal *. Write the prefix /, which covers all paths below it.
 #> 34:35 hosts.a.routes[7].match.path.exact: warning: /img/*.png matches only a literal *. Write { regex: ... } with .* in its place.

@@ -36,7 +36,7 @@ pools:
 #> 7:14 limits.c.rate: 0/s (expected: a rate such as 100/s, 30/m, 1000/h, 1/d or 10/30s, with a number in 1..10000000 and a period of at most 30d; or 0, or unlimited)
 #> 7:26 limits.c.burst: 0 (expected: 1..10000000)
 #> 8:14 limits.d.rate: 100/w (expected: a rate such as 100/s, 30/m, 1000/h, 1/d or 10/30s, with a number in 1..10000000 and a period of at most 30d; or 0, or unlimited)
-#> 9:24 limits.e.key: hedaer:x-key (expected: one of client, host, route, all, header:NAME, cookie:NAME, query:NAME, path:/TEMPLATE, user, claim:NAME)
+#> 9:24 limits.e.key: hedaer:x-key (expected: one of client, host, route, all, header:NAME, cookie:NAME, query:NAME, path:/TEMPLATE, user, claim:NAME, map:NAME)
 #> 10:24 limits.f.key: header:x key (expected: a name after the colon: up to 128 letters, digits and !#$%&'*+-.^_`|~)
 #> 11:24 limits.g.key: path:/users (expected: a template with at least one name in braces, such as path:/users/{user})
 #> 12:24 limits.h.key: an empty list (expected: at least one key part)

@@ -17,4 +17,4 @@ pools:
 #> 9:81 hosts.*.routes[0].headers.request.add.x-a: b\u000d\u000ac: d (expected: up to 4096 printable ASCII characters, without line breaks or surrounding spaces)
 #> 9:94 hosts.*.routes[0].headers.request.add.X-A: x-a is listed twice
 #> 9:113 hosts.*.routes[0].headers.request.remove[0]: transfer-encoding is a connection or framing header, and cannot be changed
-#> 10:11 hosts.*.routes[0].headers.respone: unknown key, did you mean response? (expected: request, response, success)
+#> 10:11 hosts.*.routes[0].headers.respone: unknown key, did you mean response? (expected: request, response, success, rules)

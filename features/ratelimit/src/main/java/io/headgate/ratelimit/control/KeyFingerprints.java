@@ -3,6 +3,7 @@ package io.headgate.ratelimit.control;
 import io.headgate.configuration.model.RateLimitConfig.KeyPart;
 import io.headgate.configuration.model.RateLimitConfig.Missing;
 import io.headgate.limit.SecretHash;
+import io.headgate.proxy.template.Template;
 import io.headgate.ratelimit.LimitKey;
 import io.headgate.ratelimit.LimitKeySink;
 import io.headgate.ratelimit.usage.UsageKey;
@@ -52,6 +53,7 @@ public final class KeyFingerprints {
             case "cookie" -> new KeyPart.Cookie(name);
             case "query" -> new KeyPart.Query(name);
             case "claim" -> new KeyPart.Claim(name);
+            case "map" -> new KeyPart.Mapped(name, new Template(""));
             case "path" -> new KeyPart.Path(List.of(name.substring(1).split("/", -1)));
             default -> throw new IOException("the quota has the key " + written + ", which this release does not know");
         };

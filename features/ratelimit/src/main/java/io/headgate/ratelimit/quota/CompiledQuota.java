@@ -33,7 +33,7 @@ final class CompiledQuota {
     CompiledQuota(QuotaConfig config, UsageSeries series) {
         this.config = config;
         this.series = series;
-        key = new LimitKey(config.key(), config.missing(), config.exempt());
+        key = new LimitKey(config.key(), config.missing(), config.exempt(), config.plans());
         RateLimitConfig.Plans<Long> configured = config.plans();
         plans = configured == null ? null : new PlanSelector<>(configured.selector(), configured.byName());
         responses = new LimitResponses(config.name(), config.feedback());

@@ -59,6 +59,7 @@ final class QuotaTestbed implements AutoCloseable {
     private final SnapshotCompiler compiler;
     private final HttpClient client;
     private long revision;
+    private String maps = "";
 
     QuotaTestbed(HttpClient.Version version, Path directory) throws Exception {
         InstantSource clock = () -> Objects.requireNonNull(now.get());
@@ -119,7 +120,7 @@ final class QuotaTestbed implements AutoCloseable {
                         FreePorts.next(),
                         named.replace('\n', ' '),
                         host.replace('\n', ' '));
-        ConfigResult result = ConfigReader.read("front.yaml", text);
+        ConfigResult result = ConfigReader.read("front.yaml", text + "maps: { " + maps + " }\n");
         if (!(result instanceof ConfigResult.Valid valid)) {
             throw new AssertionError(result);
         }
@@ -169,6 +170,11 @@ final class QuotaTestbed implements AutoCloseable {
 
     void finish() {
         finished.complete(true);
+    }
+
+    /** Gives the following configurations these maps. */
+    void useMaps(String entries) {
+        maps = entries;
     }
 
     @Override

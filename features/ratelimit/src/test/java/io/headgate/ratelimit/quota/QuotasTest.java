@@ -57,6 +57,21 @@ class QuotasTest {
     }
 
     @Test
+    void aMapGivesTheKeyAndThePlan() throws Exception {
+        try (var testbed = new QuotaTestbed(Version.HTTP_2, directory)) {
+            testbed.useMaps("t: { key: '${header.x-key}', entries: { a: acme, b: acme, c: other } }");
+            testbed.serve(
+                    "api: { quota: 1/day, key: 'map:t', missing: skip, plan: 'map:t', plans: { acme: { quota: 3/day } } }",
+                    HOST);
+
+            assertThat(testbed.admitted(2, "/", "x-key", "a")).isEqualTo(2);
+            assertThat(testbed.admitted(2, "/", "x-key", "b")).isEqualTo(1);
+            assertThat(testbed.admitted(2, "/", "x-key", "c")).isEqualTo(1);
+            assertThat(testbed.admitted(4, "/", "x-key", "d")).isEqualTo(4);
+        }
+    }
+
+    @Test
     void concurrentRequestsGetExactlyTheQuota() throws Exception {
         try (var testbed = new QuotaTestbed(Version.HTTP_1_1, directory)) {
             testbed.serve("api: { quota: 7/day, key: all }", HOST);

@@ -208,6 +208,9 @@ final class StandaloneProxy implements AutoCloseable {
         if (all.get("limits") instanceof Map<?, ?> limits) {
             alone.put("limits", limits);
         }
+        if (all.get("maps") instanceof Map<?, ?> maps) {
+            alone.put("maps", maps);
+        }
         return alone;
     }
 

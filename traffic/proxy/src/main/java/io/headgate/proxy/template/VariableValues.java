@@ -35,6 +35,8 @@ final class VariableValues {
     private final RequestHead head;
     /** Null until a group is needed. */
     private MatchedPath.@Nullable Captures captures;
+    /** Null until it is needed. The conditions of many routes may ask for it. */
+    private @Nullable String decodedPath;
 
     VariableValues(FilterContext request) {
         this(request, request, () -> "");
@@ -74,7 +76,10 @@ final class VariableValues {
             case PROTOCOL -> request.protocol();
             case METHOD -> text(head.methodStart(), head.methodEnd());
             case PATH -> text(path());
-            case DECODED_PATH -> decodedPath();
+            case DECODED_PATH -> {
+                decodedPath = decodedPath == null ? decodePath() : decodedPath;
+                yield decodedPath;
+            }
             case QUERY -> query();
             case QUERY_WITH_MARK -> head.queryStart() == head.queryEnd() ? "" : "?" + query();
             case QUERY_WITH_AMPERSAND -> head.queryStart() == head.queryEnd() ? "" : "&" + query();
@@ -152,7 +157,7 @@ final class VariableValues {
     }
 
     /** Returns null for a path that hides a dot segment, which endpoints resolve in different ways. */
-    private @Nullable String decodedPath() {
+    private @Nullable String decodePath() {
         RequestPath path = path();
         if (path != null && !MatchedPath.staysInPlace(path.octets(), path.from(), path.to())) {
             return null;
