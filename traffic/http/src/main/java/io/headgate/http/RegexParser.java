@@ -54,6 +54,10 @@ final class RegexParser {
 
     private final String pattern;
     private String flags = "";
+    /** The flags for which {@link #ignoresCase} holds. */
+    private String probedFlags = "";
+
+    private boolean ignoresCase;
     private int at;
     private int depth;
     private int assertions;
@@ -187,11 +191,26 @@ final class RegexParser {
             take(ESCAPE);
         } else if (!skips('.')) {
             take(LITERAL);
-            if (flags.indexOf('i') < 0) {
-                return new One(literal(pattern.codePointAt(start)));
+            int literal = pattern.codePointAt(start);
+            if (flags.indexOf('i') < 0 || (literal < 0x80 && !Character.isLetter(literal))) {
+                return new One(literal(literal));
+            }
+            if (literal < 0x80) {
+                BitSet octets = literal(literal);
+                octets.set(literal ^ 0x20, ignoresCase());
+                return new One(octets);
             }
         }
         return new One(octetsOf(pattern.substring(start, at)));
+    }
+
+    /** Asks {@link Pattern} once for each change of the flags, because a map can have thousands of patterns. */
+    private boolean ignoresCase() {
+        if (!flags.equals(probedFlags)) {
+            probedFlags = flags;
+            ignoresCase = Pattern.matches(flags + "a", "A");
+        }
+        return ignoresCase;
     }
 
     private static BitSet literal(int codePoint) {

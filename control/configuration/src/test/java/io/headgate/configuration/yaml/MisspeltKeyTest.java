@@ -47,6 +47,7 @@ final class MisspeltKeyTest {
             "sni",
             "domains",
             "maps",
+            "entries",
             "countries",
             "continents",
             "networks",

@@ -52,7 +52,7 @@ pools:
 #> 13:60 maps.networks.entries.10.0.0.1/8: 10.0.0.1/8 (expected: a network address, with all bits after the prefix set to zero)
 #> 13:75 maps.networks.entries.10.0.0.0/33: 10.0.0.0/33 (expected: a prefix length of 0..32)
 #> 13:91 maps.networks.entries.office: office (expected: an address or a network, such as 10.0.0.0/8 or fd00::/8)
-#> 14:18 maps.groups.key: unknown group 1. Only a value beside a regex can use groups, and only its own.
+#> 14:18 maps.groups.key: unknown group 1. Groups come only from a regex beside the value.
 #> 14:33 maps.groups.match: regex (expected: one of exact, host, prefix, network)
 #> 14:86 maps.groups.patterns[0].value.template: unknown group 2 (expected: 1)
 #> 14:98 maps.groups.patterns[1].value: required key is missing
@@ -70,7 +70,7 @@ pools:
 #> 33:43 hosts.*.routes[6].redirect.location.template: https://${capture.to}/: ${capture.to} would let a request choose the host of the redirect. Put a fixed domain after it, or use ${host}.
 #> 37:37 hosts.*.routes[7].headers.request.set.x-a.template: reads the client's x-user, which any client can forge, and not the one that authentication sets. Use ${auth.user} or ${auth.claim.NAME}.
 #> 38:25 hosts.*.routes[7].headers.request.replace[0].name: Headgate generates x-forwarded-for after all edits. Use set.
-#> 38:76 hosts.*.routes[7].headers.request.replace[0].with.template: unknown group 1. Only a value beside a regex can use groups, and only its own.
+#> 38:76 hosts.*.routes[7].headers.request.replace[0].with.template: unknown group 1. Groups come only from a regex beside the value.
 #> 39:47 hosts.*.routes[7].headers.response.set.x-a.template: ${duration}, which ${map.logged} uses, is available only in access logs
 #> 41:44 hosts.*.routes[7].headers.rules[0].match.text.template: ${status} is not known before the response. It is available in response and success headers, in the match of a header rule without request, in expires and in access logs.
 #> 42:17 hosts.*.routes[7].headers.rules[1].match: a rule cannot test mark. Put the rule into the route that has the mark.
