@@ -31,6 +31,7 @@ final class CaddyHosts {
     private final List<String> matchedHosts;
     private final AutomaticHttps automatic;
     private final OutputConfig output;
+    private final boolean trustsProxies;
     private final Map<List<String>, List<ConditionalRoute>> translated = new HashMap<>();
 
     /** @param matchedHosts the names in host matchers */
@@ -38,6 +39,8 @@ final class CaddyHosts {
         this.automatic = automatic;
         this.listeners = listeners;
         this.matchedHosts = matchedHosts;
+        trustsProxies = output.document().map("listeners").entries().values().stream()
+                .anyMatch(listener -> listener instanceof OutputMap map && map.has("trusted-proxies"));
         this.output = output;
     }
 
@@ -189,9 +192,12 @@ final class CaddyHosts {
         if (names.size() > 1) {
             host.put("aliases", names.subList(1, names.size()));
         }
-        host.put(
-                "listeners",
-                listenersByRoutes.values().stream().flatMap(List::stream).toList());
+        List<String> served =
+                listenersByRoutes.values().stream().flatMap(List::stream).toList();
+        // A listener without routes redirects every request, unless it trusts the proxy that the request comes from.
+        if (served.size() < listeners.size() || trustsProxies) {
+            host.put("listeners", served);
+        }
         host.map("tls").putAll(settings.tls());
         OutputConfig.abbreviateTls(host);
         var writer = new RouteWriter();

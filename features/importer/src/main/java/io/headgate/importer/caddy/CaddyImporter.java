@@ -6,7 +6,6 @@ import io.headgate.importer.caddy.request.CaddyMatchers;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
 import io.headgate.importer.caddy.syntax.CaddyParser;
 import io.headgate.importer.output.OutputConfig;
-import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.source.Ledger;
 import io.headgate.importer.source.SourceException;
 import io.headgate.importer.source.SourceFiles;
@@ -33,7 +32,7 @@ public final class CaddyImporter implements Importer {
         List<CaddyDirective> blocks = new CaddyParser(files, ledger, environment).parse(file);
         var output = new OutputConfig();
         var options = new GlobalOptions();
-        var context = new SiteContext(file, options.order(), output);
+        var context = new SiteContext(file, options.order(), options.logs(), output);
         List<CaddySite> sites = new ArrayList<>();
         for (CaddyDirective block : blocks) {
             if (block.name().startsWith("&(")) {
@@ -57,22 +56,9 @@ public final class CaddyImporter implements Importer {
         var automatic = new AutomaticHttps(options, output);
         var listeners = new CaddyListeners(sites, options, automatic, output);
         new CaddyHosts(listeners.list(), matchedHosts, automatic, output).write();
-        sites.forEach(site -> site.block().children("log").forEach(log -> accessLog(log, output)));
+
         blocks.forEach(CaddyImporter::reportUnreached);
         return output;
-    }
-
-    private static void accessLog(CaddyDirective log, OutputConfig output) {
-        log.translated();
-        if (log.children("output").stream().anyMatch(each -> each.args().contains("discard"))) {
-            return;
-        }
-        log.entry()
-                .differs("Headgate writes one access log for all hosts, as JSON. It goes to standard output; set"
-                        + " access-log.path for a file.");
-        if (!output.document().has("access-log")) {
-            output.document().put("access-log", OutputMap.of("path", "-").source(log.entry()));
-        }
     }
 
     /** Gives a verdict to the directives that no branch has run. */

@@ -8,6 +8,7 @@ import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.Units;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** The global options of a Caddyfile. Confined to one import. */
@@ -19,6 +20,7 @@ final class GlobalOptions {
     private final List<CaddyDirective> servers = new ArrayList<>();
     private final List<String> autoHttps = new ArrayList<>();
     private final List<CaddyDirective> certificateOptions = new ArrayList<>();
+    private final List<CaddyDirective> logs = new ArrayList<>();
     private List<String> defaultBind = List.of("");
     private String defaultSni = "";
     private int httpPort = 80;
@@ -43,6 +45,10 @@ final class GlobalOptions {
             case "default_sni" -> defaultSni = option.arg(0);
             case "order" -> order.change(option);
             case "servers" -> servers.add(option);
+            case "log" -> {
+                logs.add(option);
+                option.entry().differs("Headgate logs its own events to standard error.");
+            }
             case "email",
                     "acme_ca",
                     "acme_ca_root",
@@ -67,19 +73,36 @@ final class GlobalOptions {
 
     private static void report(CaddyDirective option) {
         String name = option.name();
-        if (name.matches("storage.*|renew.*")) {
-            option.unnecessary("Headgate stores its certificates and schedules their renewal itself.");
+        boolean isOff = option.args().contains("off");
+        if (name.matches("storage_.*|renew.*")) {
+            option.unnecessary("Headgate schedules the renewal of its certificates itself.");
+        } else if (name.equals("storage")) {
+            differs(option, "Headgate keeps its certificates in its data directory or its store.");
         } else if (name.equals("skip_install_trust")) {
             option.unnecessary("Headgate never changes the system's trust store.");
+        } else if (name.matches("ocsp_stapling|admin") && isOff) {
+            option.unnecessary("Headgate does not have what it turns off.");
         } else if (name.startsWith("ocsp_")) {
-            option.unnecessary("Headgate does not staple OCSP responses.");
+            differs(option, "Headgate does not staple OCSP responses.");
         } else if (name.matches("admin|metrics")) {
-            option.unnecessary("Headgate has its own admin listener, which also serves metrics: see the key admin.");
-        } else if (name.matches("debug|log|persist_config|grace_period|shutdown_delay")) {
+            differs(option, "Headgate has its own admin API and metrics: see the key admin.");
+        } else if (name.matches("grace_period|shutdown_delay")) {
+            differs(option, "Headgate ends its connections after the time in the key drain.");
+        } else if (name.matches("debug|persist_config")) {
             option.unnecessary("It configures Caddy's own process.");
         } else {
             option.unsupported("Headgate has no equivalent.");
         }
+    }
+
+    private static void differs(CaddyDirective option, String difference) {
+        option.translated();
+        option.entry().differs(difference);
+    }
+
+    /** Returns the options {@code log}, as a view. */
+    List<CaddyDirective> logs() {
+        return Collections.unmodifiableList(logs);
     }
 
     DirectiveOrder order() {
@@ -128,6 +151,8 @@ final class GlobalOptions {
                         .findFirst())
                 .map(CaddyDirective::children)
                 .orElse(List.of());
+        // Caddy's default. A load balancer in front may count on it.
+        listener.map("timeouts").put("idle", "5m");
         options.forEach(option -> serverOption(option, listener));
         if (options.stream().noneMatch(option -> option.name().equals("trusted_proxies"))) {
             return ClientSource.CONNECTION;
@@ -173,7 +198,12 @@ final class GlobalOptions {
             }
             case "timeouts" -> option.children().forEach(timeout -> timeout(timeout, listener));
             case "listener_wrappers" -> option.children().forEach(wrapper -> wrapper(wrapper, listener));
-            case "name", "metrics", "trusted_proxies_strict", "enable_full_duplex" -> {
+            case "metrics" -> option.entry().differs("Headgate has its own metrics: see the key admin.");
+            case "log_credentials", "trace" ->
+                option.entry().differs("Headgate's logs have neither credentials nor traces.");
+            case "keepalive_interval", "keepalive_idle", "keepalive_count" ->
+                option.entry().differs("Headgate has its own fixed setting.");
+            case "name", "trusted_proxies_strict", "enable_full_duplex" -> {
                 // Headgate names its listeners itself, and always does the rest.
             }
             default -> option.unsupported("Headgate's listeners have no such setting.");

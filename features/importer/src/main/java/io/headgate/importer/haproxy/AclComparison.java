@@ -4,6 +4,7 @@ import io.headgate.base.AddressText;
 import io.headgate.importer.haproxy.AclCondition.Subject;
 import io.headgate.importer.haproxy.AclCondition.Undecidable;
 import io.headgate.importer.haproxy.AclPattern.Mode;
+import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
 import io.headgate.importer.source.Ledger;
 import java.net.InetAddress;
@@ -15,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -29,7 +31,7 @@ import java.util.stream.IntStream;
  */
 record AclComparison(
         String method, boolean ignoreCase, List<String> texts, BooleanSupplier mustBeExact, Ledger.Entry entry) {
-    private static final Map<String, Mode> MODES = Map.of(
+    static final Map<String, Mode> MODES = Map.of(
             "", Mode.EXACT,
             "str", Mode.EXACT,
             "beg", Mode.PREFIX,
@@ -58,12 +60,18 @@ record AclComparison(
             case FetchedSample.Approximate(var standIn, var reason) ->
                 mustBeExact.getAsBoolean() ? new Undecidable(reason) : of(standIn);
             case FetchedSample.Absent _ -> AclCondition.never();
-            case FetchedSample.Text(var text) ->
-                text.isLiteral()
-                        ? ofConstant(text.text())
-                        : new Undecidable("Headgate cannot test the value of " + text + ".");
+            case FetchedSample.Text(var text) -> ofText(text);
+            case FetchedSample.Rewritten(var _, var origin) ->
+                method.equals("found")
+                        ? AclCondition.always()
+                        : withPatterns(patterns -> AclCondition.anyOf(patterns.stream()
+                                .map(each -> origin.test(each, this::ofPath))
+                                .toList()));
+            case FetchedSample.Lookup lookup -> ofLookup(lookup);
+            case FetchedSample.Rate rate -> StickCounters.exceeds(rate, texts);
             case FetchedSample.Count(var header) -> ofCount(header);
             case FetchedSample.Target _ -> withPatterns(patterns -> new UrlComparison(this).of(patterns));
+            case FetchedSample.Length _ -> ofLength();
             case FetchedSample.Version _ -> ofVersion();
             case FetchedSample.Base _ -> ofBase();
             // Without a certificate, its fields match nothing in HAProxy, and are empty in Headgate.
@@ -79,6 +87,50 @@ record AclComparison(
                 withPatterns(patterns -> SubjectAttribute.test(attribute, patterns));
             case FetchedSample.Binary _ -> new Undecidable("Headgate compares a certificate's fields only as text.");
         };
+    }
+
+    private AclCondition ofText(ValueTemplate text) {
+        if (text.isLiteral()) {
+            return ofConstant(text.text());
+        }
+        return text.parts().size() == 1
+                        && text.parts().getFirst() instanceof ValueTemplate.Variable(var name)
+                        && name.startsWith("map." + SampleMaps.REPLACED_HOST)
+                ? of(FetchedSample.part(Subject.VARIABLE, name))
+                : new Undecidable("Headgate cannot test the value of " + text + ".");
+    }
+
+    private AclCondition ofLookup(FetchedSample.Lookup lookup) {
+        if (method.equals("found") && lookup.hasDefault()) {
+            return of(lookup.key());
+        }
+        if (method.equals("found")
+                && mustBeExact.getAsBoolean()
+                && lookup.value() instanceof FetchedSample.Approximate) {
+            return new AclComparison(lookup.method(), /* ignoreCase= */ false, lookup.keys(), mustBeExact, entry)
+                    .of(lookup.key());
+        }
+        boolean isPlain = !isNumeric() || texts.stream().allMatch(NUMBER.asMatchPredicate());
+        return isPlain && (!texts.isEmpty() || method.equals("found"))
+                ? new AclComparison(method.equals("int") ? "str" : method, ignoreCase, texts, mustBeExact, entry)
+                        .of(lookup.value())
+                : new Undecidable("Headgate compares the result of a map only as text.");
+    }
+
+    /** Tests the status of a response by the hundreds that match as a whole, and the other numbers. */
+    private AclCondition ofStatus() {
+        List<AclPattern> patterns = new ArrayList<>();
+        for (int hundred = 1; hundred <= 5; hundred++) {
+            List<AclPattern> matching = IntStream.range(hundred * 100, hundred * 100 + 100)
+                    .filter(this::matchesNumber)
+                    .mapToObj(status -> AclPattern.exactly(String.valueOf(status)))
+                    .toList();
+            patterns.addAll(
+                    matching.size() == 100
+                            ? List.of(new AclPattern(Mode.PREFIX, String.valueOf(hundred), /* ignoreCase= */ false))
+                            : matching);
+        }
+        return AclCondition.test(Subject.VARIABLE, "status", patterns);
     }
 
     private AclCondition ofConstant(String value) {
@@ -135,6 +187,26 @@ record AclComparison(
                 matchesNumber(1) ? present : AclCondition.never()));
     }
 
+    /** A number is larger if it has more digits, or a larger digit at the first place where the two differ. */
+    private AclCondition ofLength() {
+        if (!String.join(" ", texts).matches("g[te] [1-9][0-9]{0,17}|gt 0")) {
+            return new Undecidable("The importer compares Content-Length only with gt or ge.");
+        }
+        String limit =
+                String.valueOf(Long.parseLong(texts.get(1)) - (texts.getFirst().equals("ge") ? 1 : 0));
+        var larger = new StringJoiner("|", "^0*(?:", ")$").add("[1-9][0-9]{" + limit.length() + ",}");
+        for (int i = 0; i < limit.length(); i++) {
+            if (limit.charAt(i) < '9') {
+                larger.add(limit.substring(0, i) + "[" + (char) (limit.charAt(i) + 1) + "-9][0-9]{"
+                        + (limit.length() - i - 1) + "}");
+            }
+        }
+        return AclCondition.test(
+                Subject.HEADER,
+                "content-length",
+                List.of(new AclPattern(Mode.REGEX, larger.toString(), /* ignoreCase= */ false)));
+    }
+
     private AclCondition ofVersion() {
         List<AclCondition> versions = new ArrayList<>();
         for (String version : List.of("1.0", "1.1", "2.0")) {
@@ -176,6 +248,9 @@ record AclComparison(
                 default -> AclCondition.test(subject, part.name(), List.of(AclPattern.ANYTHING));
             };
         }
+        if (subject == Subject.VARIABLE && part.name().equals("status") && isNumeric()) {
+            return ofStatus();
+        }
         if (subject == Subject.CLIENT && method.matches("|ip")) {
             return networks();
         }
@@ -201,13 +276,18 @@ record AclComparison(
     }
 
     private AclCondition ofPaths(List<AclPattern> patterns) {
-        return patterns.stream().anyMatch(pattern -> oddSpelling(pattern).find())
+        return patterns.stream()
+                        .anyMatch(pattern ->
+                                isEveryPath(pattern) || oddSpelling(pattern).find())
                 ? AclCondition.anyOf(patterns.stream().map(this::ofPath).toList())
                 : AclCondition.test(Subject.PATH, "", patterns);
     }
 
     /** HAProxy compares a path as it was sent. Of a pattern with an odd spelling, only the start can be tested. */
     AclCondition ofPath(AclPattern pattern) {
+        if (isEveryPath(pattern)) {
+            return AclCondition.always();
+        }
         Matcher odd = oddSpelling(pattern);
         if (!odd.find()) {
             return AclCondition.test(Subject.PATH, "", List.of(pattern));
@@ -224,6 +304,10 @@ record AclComparison(
         }
         var start = new AclPattern(Mode.PREFIX, pattern.text().substring(0, odd.start()), pattern.ignoreCase());
         return AclCondition.allOf(List.of(AclCondition.test(Subject.PATH, "", List.of(start)), spelling));
+    }
+
+    private static boolean isEveryPath(AclPattern pattern) {
+        return pattern.mode() == Mode.PREFIX && pattern.text().equals("/");
     }
 
     private static Matcher oddSpelling(AclPattern pattern) {
@@ -245,7 +329,7 @@ record AclComparison(
     }
 
     /** HAProxy also accepts netmasks, and addresses with bits beyond the prefix. */
-    private static Optional<String> network(String text) {
+    static Optional<String> network(String text) {
         Matcher network = NETWORK.matcher(text);
         if (!network.matches()) {
             return Optional.empty();

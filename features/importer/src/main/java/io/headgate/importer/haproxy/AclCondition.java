@@ -1,7 +1,11 @@
 package io.headgate.importer.haproxy;
 
+import io.headgate.importer.output.OutputMap;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** A condition on a request. Create compound ones with the factory methods, which simplify them. */
@@ -42,6 +46,10 @@ sealed interface AclCondition {
         boolean readsSameAs(ValueTest other) {
             return subject == other.subject && name.equals(other.name);
         }
+
+        boolean readsResponse() {
+            return subject == Subject.VARIABLE && name.matches("status|response-header\\..*");
+        }
     }
 
     record AllOf(List<AclCondition> parts) implements AclCondition {}
@@ -52,6 +60,13 @@ sealed interface AclCondition {
 
     /** A test that Headgate cannot make, with a sentence for the report. */
     record Undecidable(String reason) implements AclCondition {}
+
+    /**
+     * Holds if a counter is above a rate. It is undecidable, unless its rule rejects the requests.
+     *
+     * @param limit the settings of the rate limit that rejects the same requests
+     */
+    record RateExceeded(String table, OutputMap limit) implements AclCondition {}
 
     static AclCondition always() {
         return new AllOf(List.of());
@@ -79,21 +94,31 @@ sealed interface AclCondition {
 
     /** Merges alternatives that test the same value. */
     static AclCondition anyOf(List<AclCondition> conditions) {
-        List<AclCondition> parts = new ArrayList<>();
-        for (AclCondition part : conditions.stream()
+        List<AclCondition> all = conditions.stream()
                 .flatMap(each -> each.alternatives().stream())
-                .toList()) {
-            if (part instanceof ValueTest test
-                    && !parts.isEmpty()
-                    && parts.getLast() instanceof ValueTest last
-                    && last.readsSameAs(test)) {
-                var both = Stream.concat(last.patterns().stream(), test.patterns().stream());
-                parts.set(
-                        parts.size() - 1,
-                        test(test.subject(), test.name(), both.distinct().toList()));
-            } else {
-                parts.add(part);
+                .toList();
+        List<AclCondition> parts = new ArrayList<>();
+        int next = 0;
+        while (next < all.size()) {
+            AclCondition first = all.get(next++);
+            if (!(first instanceof ValueTest test)) {
+                parts.add(first);
+                continue;
             }
+            Set<AclPattern> patterns = new LinkedHashSet<>();
+            while (next < all.size() && all.get(next) instanceof ValueTest other && other.readsSameAs(test)) {
+                patterns.addAll(other.patterns());
+                next++;
+            }
+            parts.add(
+                    patterns.isEmpty()
+                            ? test
+                            : test(
+                                    test.subject(),
+                                    test.name(),
+                                    Stream.concat(test.patterns().stream(), patterns.stream())
+                                            .distinct()
+                                            .toList()));
         }
         return parts.contains(always())
                 ? always()
@@ -119,7 +144,7 @@ sealed interface AclCondition {
     default AclCondition certainly() {
         return switch (this) {
             case ValueTest _ -> this;
-            case Undecidable _ -> never();
+            case Undecidable _, RateExceeded _ -> never();
             case Negation(var negated) -> negated.possibly().negate();
             case AllOf(var parts) ->
                 allOf(parts.stream().map(AclCondition::certainly).toList());
@@ -132,7 +157,7 @@ sealed interface AclCondition {
     default AclCondition possibly() {
         return switch (this) {
             case ValueTest _ -> this;
-            case Undecidable _ -> always();
+            case Undecidable _, RateExceeded _ -> always();
             case Negation(var negated) -> negated.certainly().negate();
             case AllOf(var parts) ->
                 allOf(parts.stream().map(AclCondition::possibly).toList());
@@ -144,10 +169,22 @@ sealed interface AclCondition {
     /** Returns the tests and the undecidable parts. */
     default Stream<AclCondition> leaves() {
         return switch (this) {
-            case ValueTest _, Undecidable _ -> Stream.of(this);
+            case ValueTest _, Undecidable _, RateExceeded _ -> Stream.of(this);
             case Negation(var negated) -> negated.leaves();
             case AllOf(var parts) -> parts.stream().flatMap(AclCondition::leaves);
             case AnyOf(var parts) -> parts.stream().flatMap(AclCondition::leaves);
+        };
+    }
+
+    /** Returns the condition with each test and undecidable part replaced. */
+    default AclCondition mapLeaves(UnaryOperator<AclCondition> replacement) {
+        return switch (this) {
+            case ValueTest _, Undecidable _, RateExceeded _ -> replacement.apply(this);
+            case Negation(var negated) -> negated.mapLeaves(replacement).negate();
+            case AllOf(var parts) ->
+                allOf(parts.stream().map(part -> part.mapLeaves(replacement)).toList());
+            case AnyOf(var parts) ->
+                anyOf(parts.stream().map(part -> part.mapLeaves(replacement)).toList());
         };
     }
 }

@@ -51,7 +51,8 @@ final class AclMatchWriter {
             case AnyOf(var parts) ->
                 parts.stream().flatMap(part -> matches(part).stream()).toList();
             case AllOf _, Negation _ -> List.of(match(condition.conjuncts()));
-            case Undecidable(var reason) -> throw new IllegalArgumentException(reason);
+            case Undecidable _, AclCondition.RateExceeded _ ->
+                throw new IllegalArgumentException("condition: " + condition + " (expected: a decidable one)");
         };
     }
 

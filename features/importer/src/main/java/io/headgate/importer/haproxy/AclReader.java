@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,8 +25,9 @@ record AclReader(
             + " them. Use http-request auth unless http_auth, with one userlist of this file.");
 
     /** A keyword such as {@code path_beg} or {@code hdr_dom(host)}, which is a fetch with a matching method. */
-    private static final Pattern SHORTHAND = Pattern.compile("(path|url|base|urlp|url_param|(?:req\\.)?(?:hdr|cook)"
-            + "|ssl_fc_sni)_(beg|end|sub|dir|dom|reg|len)((?:[(,].*)?)");
+    private static final Pattern SHORTHAND =
+            Pattern.compile("(path|url|base|urlp|url_param|(?:req\\.)?(?:hdr|cook)|shdr|res\\.hdr"
+                    + "|ssl_fc_sni)_(beg|end|sub|dir|dom|reg|len)((?:[(,].*)?)");
 
     private static final Map<String, String> PREDEFINED = Map.ofEntries(
             Map.entry("TRUE", "always_true"),
@@ -48,8 +50,7 @@ record AclReader(
 
     /** Returns the users whose credentials always satisfy an {@code http-request auth}, if it tests no others. */
     static Optional<HaproxyUsers> requiredUsers(HaproxyFile file, RequestBranch branch, ProxyRule rule) {
-        if (!rule.line().is("http-request auth")
-                || branch.variable(RequestBranch.SERVER_NAME).isPresent()) {
+        if (!rule.action().is("auth") || rule.isForResponse() || branch.isTcp()) {
             return Optional.empty();
         }
         Set<HaproxyUsers> tested = new HashSet<>();
@@ -167,8 +168,18 @@ record AclReader(
             return guard.get();
         }
         FetchedSample sample = new SampleExpressions(file, branch, line).sample(fetch);
-        return new AclComparison(method, ignoreCase, patterns, () -> rule.needsExactCondition(file), line.entry())
-                .of(sample);
+        // A redirect to a map's value must apply to the requests for which that same map has one.
+        boolean followsMap = sample instanceof FetchedSample.Lookup
+                && rule.action().is("redirect")
+                && rule.action().words().stream().anyMatch(word -> word.contains(",map") || word.contains("var("));
+        BooleanSupplier mustBeExact = () -> !followsMap && rule.needsExactCondition(file);
+        var comparison = new AclComparison(method, ignoreCase, patterns, mustBeExact, line.entry());
+        return patterns.size() > SampleMaps.MAX_INLINE_PATTERNS
+                ? file.longLists()
+                        .computeIfAbsent(
+                                List.of(rule.line().entry(), line.entry(), start, line.words(), sample),
+                                _ -> comparison.of(sample))
+                : comparison.of(sample);
     }
 
     /**
@@ -188,6 +199,7 @@ record AclReader(
         boolean testsAddedAttribute = action.word(1).equalsIgnoreCase("set-cookie")
                 && method.equals("sub")
                 && patterns.size() == 1
+                && HeaderActions.editsCookieAttributes(rule)
                 && action.word(3).matches("(?i)\\\\1;.*" + Pattern.quote(patterns.getFirst()) + ".*")
                 && rule.condition().stream().anyMatch(word -> word.equals("unless") || word.startsWith("!"));
         return testsAddedAttribute ? Optional.of(AclCondition.never()) : Optional.empty();

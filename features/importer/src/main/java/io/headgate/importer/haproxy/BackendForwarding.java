@@ -33,7 +33,7 @@ final class BackendForwarding {
     /** Ends a branch at the backend that {@code rule} belongs to. */
     void forward(RequestBranch branch, ProxyRule rule) {
         HaproxySection backend = rule.section();
-        boolean isTcp = branch.variable(RequestBranch.SERVER_NAME).isPresent();
+        boolean isTcp = branch.isTcp();
         String preferred = rule.action().is("use-server") ? rule.action().word(1) : "";
         Optional<String> pool =
                 pools.pool(new BackendPools.Use(backend, isTcp, branch.bind().port(), preferred));
@@ -55,9 +55,16 @@ final class BackendForwarding {
         }
         BackendPools.expiredCookie(backend)
                 .ifPresent(cookie -> branch.responseHeaders().add("set-cookie", ValueTemplate.literal(cookie)));
+        setting(branch, "option http-buffer-request").ifPresent(line -> buffer(line, branch));
         compression(branch, route);
         requestHeaders(branch, backend, route);
         timeouts(branch.frontend(), backend, route);
+        branch.variable("timeout server")
+                .flatMap(FetchedSample::template)
+                .ifPresent(time -> route.put("per-try-timeout", time));
+        branch.variable("timeout tunnel")
+                .flatMap(FetchedSample::template)
+                .ifPresent(time -> route.put("tunnel-timeout", time));
         route.put("retries", retries(backend));
         replies.addErrorPages(branch, route);
         branch.decide(
@@ -69,6 +76,11 @@ final class BackendForwarding {
                 "http-after-response");
     }
 
+    static void buffer(HaproxyDirective line, RequestBranch branch) {
+        line.entry().differs("Headgate waits for the whole body, and HAProxy only until its buffer is full.");
+        branch.bufferRequest();
+    }
+
     private static Optional<HaproxyDirective> setting(RequestBranch branch, String keyword) {
         return branch.sections().stream()
                 .flatMap(section -> section.use(keyword).stream())
@@ -77,6 +89,7 @@ final class BackendForwarding {
 
     private static void requestHeaders(RequestBranch branch, HaproxySection backend, OutputMap route) {
         HeaderRuleEdits edits = branch.requestHeaders();
+        edits.simplify(branch.facts());
         backend.use("http-send-name-header").ifPresent(line -> serverName(line, backend, edits));
         edits.forget("host").ifPresent(host -> route.map("rewrite").put("host", host));
         setting(branch, "option forwardfor").ifPresent(line -> forwardFor(line, edits));
@@ -89,7 +102,6 @@ final class BackendForwarding {
         omitIfStandard(edits, "x-forwarded-for", CLIENT);
         omitIfStandard(
                 edits, "x-forwarded-proto", ValueTemplate.literal(branch.bind().isTls() ? "https" : "http"));
-        edits.writeTo(route.map("headers").map("request"));
     }
 
     /** Drops an edit that yields what Headgate sends anyway, so that plain and TLS listeners can share routes. */
@@ -167,9 +179,10 @@ final class BackendForwarding {
     private static void timeouts(HaproxySection frontend, HaproxySection backend, OutputMap route) {
         route.put(
                 "per-try-timeout", backend.timeout("server").map(Units::timeout).orElse("none"));
-        route.put(
-                "tunnel-timeout",
-                tunnelTimeout(frontend, backend).map(Units::timeout).orElse("none"));
+        String tunnel = tunnelTimeout(frontend, backend).map(Units::timeout).orElse("none");
+        if (!tunnel.equals("1h")) {
+            route.put("tunnel-timeout", tunnel);
+        }
     }
 
     /** Returns how long a WebSocket or a TCP connection may be idle. */
@@ -203,7 +216,8 @@ final class BackendForwarding {
     }
 
     private static void compression(RequestBranch branch, OutputMap route) {
-        Optional<HaproxyDirective> algorithms = setting(branch, "compression algo");
+        Optional<HaproxyDirective> algorithms =
+                setting(branch, "compression algo").or(() -> setting(branch, "compression algo-res"));
         if (algorithms.isEmpty()) {
             return;
         }
@@ -212,15 +226,17 @@ final class BackendForwarding {
         }
         if (algorithms.get().words().contains("gzip")) {
             // HAProxy compares only the start of the type.
-            List<String> types = setting(branch, "compression type").stream()
-                    .flatMap(line -> line.wordsFrom(2).stream())
-                    .map(type -> type.replaceFirst(";.*", "").replaceFirst("/$", "/*"))
-                    .filter(type -> type.contains("/"))
-                    .distinct()
-                    .toList();
+            List<String> types =
+                    setting(branch, "compression type").or(() -> setting(branch, "compression type-res")).stream()
+                            .flatMap(line -> line.wordsFrom(2).stream())
+                            .map(type -> type.replaceFirst(";.*", "").replaceFirst("/$", "/*"))
+                            .filter(type -> type.contains("/"))
+                            .distinct()
+                            .toList();
             route.map("compress")
                     .put("encodings", List.of("gzip"))
                     .put("types", types.isEmpty() ? List.of("*") : types);
+            setting(branch, "compression direction response");
             setting(branch, "compression offload")
                     .ifPresent(_ -> branch.requestHeaders().remove("accept-encoding"));
         }

@@ -4,6 +4,7 @@ import io.headgate.importer.haproxy.KeywordOptions.Option;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.WholeRegex;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -24,10 +25,14 @@ final class BackendHealth {
     private static final Duration MAX_INTERVAL = Duration.ofHours(1);
     private static final Duration MAX_TIMEOUT = Duration.ofMinutes(10);
 
+    private static final int MAX_STEPS = 32;
+    private static final int MAX_STEP_CHARACTERS = 1_024;
+
     private final HaproxyFile file;
     private final HaproxySection backend;
     private final List<BackendServer> servers;
     private final OutputMap health = new OutputMap();
+    private final List<OutputMap> steps = new ArrayList<>();
 
     BackendHealth(HaproxyFile file, HaproxySection backend, List<BackendServer> servers) {
         this.file = file;
@@ -68,10 +73,7 @@ final class BackendHealth {
                 .filter(line ->
                         line.is("option") && CHECK_OPTION.matcher(line.word(1)).matches())
                 .findFirst();
-        option.ifPresent(line -> {
-            line.entry().translated();
-            health.source(line.entry());
-        });
+        option.ifPresent(line -> line.entry().translated());
         String kind = option.map(line -> line.word(1)).orElse("tcp-check");
         Optional<HaproxyDirective> command = backend.use("external-check command");
         if (kind.equals("httpchk")) {
@@ -86,12 +88,85 @@ final class BackendHealth {
             return new KeywordOptions(List.of());
         }
         health.put("tcp", true);
-        if (kind.equals("ssl-hello-chk")) {
-            health.put("tls", OutputMap.of("verify", false));
-        } else if (!kind.equals("tcp-check")) {
-            option.orElseThrow().entry().unsupported("The check only connects. Use health.command for more.");
+        switch (kind) {
+            case "tcp-check" -> {}
+            case "ssl-hello-chk" -> health.put("tls", OutputMap.of("verify", false));
+            case "mysql-check", "pgsql-check" -> {
+                HaproxyDirective line = option.orElseThrow();
+                health.put("tcp", kind.equals("mysql-check") ? "mysql" : "postgresql");
+                if (line.is("option " + kind + " user")) {
+                    health.put("user", line.word(3));
+                    line.entry().differs("The check also passes if the server denies the login.");
+                }
+            }
+            case "redis-check" -> {
+                send("*1\r\n$4\r\nPING\r\n", /* isHex= */ false);
+                expect("+PONG", /* isHex= */ false);
+            }
+            case "smtpchk" -> {
+                List<String> greeting = option.orElseThrow().wordsFrom(2);
+                expect("220", /* isHex= */ false);
+                send(
+                        (greeting.size() == 2 ? String.join(" ", greeting) : "HELO localhost") + "\r\n",
+                        /* isHex= */ false);
+                expect("250", /* isHex= */ false);
+                send("QUIT\r\n", /* isHex= */ false);
+            }
+            case "ldap-check" -> {
+                // An anonymous simple bind, and the result code for success (RFC 4511, section 4.2).
+                send("300c020101600702010304008000", /* isHex= */ true);
+                expect("0a0100", /* isHex= */ true);
+            }
+            default ->
+                option.orElseThrow().entry().unsupported("The check only connects. Use health.command for more.");
         }
-        return rules("tcp-check");
+        KeywordOptions connect = kind.equals("tcp-check") ? rules(kind) : new KeywordOptions(List.of());
+        if (!steps.isEmpty()) {
+            health.put("tcp", steps);
+        }
+        return connect;
+    }
+
+    private void send(String data, boolean isHex) {
+        steps.add(step("send", data, isHex));
+    }
+
+    private void expect(String data, boolean isHex) {
+        if (!steps.isEmpty()
+                && !steps.getLast().has("expect")
+                && steps.getLast().has("hex") == isHex) {
+            steps.getLast().put("expect", data);
+        } else {
+            steps.add(step("expect", data, isHex));
+        }
+    }
+
+    private static OutputMap step(String key, String data, boolean isHex) {
+        return isHex ? OutputMap.of(key, data).put("hex", true) : OutputMap.of(key, data);
+    }
+
+    /** Adds a {@code tcp-check} rule that sends or expects literal data, and returns whether it is one. */
+    private boolean addStep(HaproxyDirective line) {
+        boolean expects = line.is("tcp-check expect");
+        String kind = line.word(expects ? 2 : 1);
+        if (!kind.matches(expects ? "r?string|binary" : "send|send-binary") || steps.size() >= MAX_STEPS) {
+            return false;
+        }
+        String data = line.word(expects ? 3 : 2);
+        if (data.isEmpty()
+                || data.length() > MAX_STEP_CHARACTERS
+                || (kind.equals("rstring") && !WholeRegex.quote(data).equals(data))) {
+            return false;
+        }
+        if (data.matches("(?is)auth\\s.*")) {
+            line.entry().differs("The output contains this password.");
+        }
+        if (expects) {
+            expect(data, kind.equals("binary"));
+        } else {
+            send(data, kind.equals("send-binary"));
+        }
+        return true;
     }
 
     private void request(HaproxyDirective option) {
@@ -113,6 +188,7 @@ final class BackendHealth {
     private KeywordOptions rules(String keyword) {
         var connect = new KeywordOptions(List.of());
         Set<String> seen = new HashSet<>();
+        boolean isFirstConnection = true;
         for (HaproxyDirective line : backend.ownOrInherited(keyword)) {
             String rule = line.word(1);
             line.entry().translated();
@@ -123,8 +199,11 @@ final class BackendHealth {
                 send(line);
             } else if (line.is("http-check expect")) {
                 expect(line, /* isFirst= */ seen.add(rule));
-            } else if (!rule.equals("comment")) {
-                line.entry().unsupported("A check is one connection or one request. Use health.command for more.");
+            } else if (!rule.equals("comment") && !(line.is("tcp-check") && isFirstConnection && addStep(line))) {
+                isFirstConnection &= !rule.equals("connect");
+                line.entry()
+                        .unsupported(
+                                "A check is one request, or one connection with literal data. Use health.command for more.");
             }
         }
         return connect;

@@ -55,10 +55,7 @@ final class BackendPools {
         HaproxySection backend = use.backend();
         Map<String, BackendServer> endpoints = new LinkedHashMap<>();
         for (BackendServer server : BackendServer.of(backend)) {
-            if (use.isTcp() && server.options().has("ssl")) {
-                server.line().entry().unsupported("A tcp listener cannot connect with TLS, so the server is left out.");
-                continue;
-            }
+
             server.endpoint(use.listenerPort()).ifPresent(address -> {
                 if (endpoints.putIfAbsent(address, server) != null) {
                     server.line().entry().differs("A pool lists an address once, with the first server's options.");
@@ -76,6 +73,10 @@ final class BackendPools {
         var health = new BackendHealth(file, backend, servers);
         health.addTo(pool);
         resilience(backend, servers, pool);
+        boolean fillsInOrder = use.preferred().isEmpty()
+                && backend.use("balance")
+                        .filter(line -> line.is("balance first"))
+                        .isPresent();
         int backups = 0;
         for (var endpoint : endpoints.entrySet()) {
             BackendServer server = endpoint.getValue();
@@ -86,17 +87,21 @@ final class BackendPools {
             health.addTo(item, server);
             if (isBackup) {
                 item.put("backup", backupLevel(use, server, ++backups));
+            } else if (fillsInOrder && !server.equals(servers.getFirst())) {
+                item.put("backup", Math.min(++backups, MAX_BACKUP_LEVEL));
             }
-            pool.add("endpoints", item);
+            pool.add("endpoints", item.equals(OutputMap.of("address", endpoint.getKey())) ? endpoint.getKey() : item);
         }
         return Optional.of(pool);
     }
 
     /** A weight of 0 excludes a server from balancing, but {@code use-server} still reaches it. */
     private static OutputMap endpoint(String address, BackendServer server, boolean isPreferred) {
-        OutputMap endpoint =
-                OutputMap.of("address", address).source(server.line().entry());
+        OutputMap endpoint = OutputMap.of(server.isService() ? "srv" : "address", address);
         int weight = server.options().get("weight").map(Option::number).orElse(1);
+        if (server.isService()) {
+            return endpoint;
+        }
         if (weight == 0 && !isPreferred) {
             endpoint.put("drain", true);
         } else if (weight > 1) {
@@ -123,6 +128,10 @@ final class BackendPools {
         String algorithm = line.word(1);
         switch (algorithm.replaceFirst("\\(.*", "")) {
             case "roundrobin", "static-rr" -> {}
+            case "first" ->
+                line.entry()
+                        .differs(
+                                "A server gets requests only while those before it are down, and not when they are full.");
             case "leastconn" -> pool.put("policy", "least-request");
             case "random" -> pool.put("policy", "random");
             case "source" -> pool.put("policy", "maglev").put("hash", "source");
@@ -207,17 +216,21 @@ final class BackendPools {
         if (options.has("ssl")) {
             transport.put("tls", server.tls(file));
         }
-        if (options.value("proto").equals("h2")
+        if (use.isTcp()) {
+            options.get("alpn")
+                    .ifPresent(alpn ->
+                            alpn.entry().differs("A TCP connection to an endpoint offers no protocol by ALPN."));
+        } else if (options.value("proto").equals("h2")
                 || (options.has("ssl") && options.value("alpn").equals("h2"))) {
             transport.put("protocol", "http2");
         } else if (options.value("proto").equals("fcgi")) {
             transport.put("protocol", "fastcgi");
         }
         boolean isV2 = Stream.of("", "-ssl", "-ssl-cn").anyMatch(variant -> options.has("send-proxy-v2" + variant));
-        if (use.isTcp() && (isV2 || options.has("send-proxy"))) {
-            transport.put("proxy-protocol", isV2 ? "v2" : "v1");
+        if ((isV2 || options.has("send-proxy")) && transport.has("protocol")) {
+            server.line().entry().unsupported("Headgate sends a PROXY header only with HTTP/1 and TCP.");
         } else if (isV2 || options.has("send-proxy")) {
-            server.line().entry().unsupported("HTTP endpoints get the client's address in X-Forwarded-For instead.");
+            transport.put("proxy-protocol", isV2 ? "v2" : "v1");
         }
         return transport;
     }
@@ -248,6 +261,14 @@ final class BackendPools {
         pool.map("limits").put("connections", limit);
         if (limit > DEFAULT_REQUESTS) {
             pool.map("limits").put("requests", limit);
+        }
+        first.get("maxqueue")
+                .filter(queue -> queue.number() > 0)
+                .ifPresent(queue -> pool.map("limits").put("pending", Math.min(queue.number(), MAX_CONNECTIONS)));
+        if (!limits.contains(0)) {
+            backend.use("timeout queue")
+                    .ifPresent(line -> line.entry()
+                            .differs("A request waits for a connection only for the pool's timeouts.connect."));
         }
         if (limits.size() > 1) {
             backend.header().entry().differs("Its servers differ in maxconn, and a pool has one limit for all.");

@@ -27,6 +27,10 @@ record BackendServer(HaproxyDirective line, String name, String address, Keyword
             + "|slowstart|sni|ssl|ssl-m(ax|in)-ver|ssl-reuse|sslv3|tlsv1[01]|tls-tickets|ciphers|ciphersuites|tcp-ut"
             + "|crt|tfo|verify|verifyhost|weight|ws");
 
+    /** The options that Headgate ignores, although a client or a server could notice. */
+    private static final Pattern IGNORED = Pattern.compile(
+            "max-reuse|minconn|on-error|pool-.*|ssl-m(ax|in)-ver|ciphers|ciphersuites|tcp-ut|send-proxy-v2-ssl(-cn)?|ws|check-alpn");
+
     /** Returns the servers of a backend that are not disabled. */
     static List<BackendServer> of(HaproxySection backend) {
         List<BackendServer> servers = new ArrayList<>();
@@ -38,6 +42,7 @@ record BackendServer(HaproxyDirective line, String name, String address, Keyword
                 int address = line.is("server") ? 2 : 3;
                 KeywordOptions options = defaults.then(KeywordOptions.of(line, address + 1, WITH_VALUE));
                 options.account(HANDLED);
+                options.reportIgnored(IGNORED);
                 line.entry().translated();
                 if (!options.has("disabled") || options.has("enabled")) {
                     servers.add(new BackendServer(line, line.word(1), line.word(address), options));
@@ -55,6 +60,11 @@ record BackendServer(HaproxyDirective line, String name, String address, Keyword
                 : Optional.empty();
     }
 
+    /** Returns whether the address is the name of SRV records. */
+    boolean isService() {
+        return address.matches("_[\\w-]+(\\.[\\w-]+)+\\.?(:[0-9]+)?");
+    }
+
     /** Returns the endpoint's address. A server without a port gets the one that the client connected to. */
     Optional<String> endpoint(int listenerPort) {
         Optional<String> socket = BindAddress.unixSocket(address, line);
@@ -62,6 +72,9 @@ record BackendServer(HaproxyDirective line, String name, String address, Keyword
             return socket;
         }
         String[] parts = BindAddress.hostAndPort(address);
+        if (isService()) {
+            return Optional.of(parts[0].replaceFirst("\\.$", ""));
+        }
         if (!parts[0].matches("[a-zA-Z0-9][\\w.-]*|\\[[0-9a-fA-F:.]+]") || !parts[1].matches("([+-]?[0-9]{1,5})?")) {
             line.entry().unsupported("Headgate needs a host name or an IP address, and a port.");
             return Optional.empty();
@@ -71,7 +84,7 @@ record BackendServer(HaproxyDirective line, String name, String address, Keyword
         }
         int port = parts[1].matches("[0-9]+") ? 0 : listenerPort;
         port += parts[1].isEmpty() ? 0 : Integer.parseInt(parts[1]);
-        return Optional.of(parts[0].replaceFirst("^0\\.0\\.0\\.0$", "127.0.0.1").replaceFirst("\\.$", "") + ":" + port);
+        return Optional.of(parts[0].replaceFirst("\\.$", "") + ":" + port);
     }
 
     /** Returns the settings for TLS to this server, or for its health checks. */

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  */
 record BindAddress(HaproxyDirective line, String bind, int port, KeywordOptions options) {
     /** Each port of a range becomes a listener. */
-    private static final int MAX_PORTS_IN_RANGE = 128;
+    private static final int MAX_PORTS_IN_RANGE = 1_024;
 
     private static final Pattern PORTS = Pattern.compile("([1-9][0-9]{0,4})(?:-([0-9]{1,5}))?");
     static final Pattern WITH_VALUE = Pattern.compile("alpn|backlog|ca-.*|ciphers|ciphersuites|crl-file|crt.*"
@@ -36,6 +36,7 @@ record BindAddress(HaproxyDirective line, String bind, int port, KeywordOptions 
         for (HaproxyDirective line : frontend.all("bind")) {
             var options = KeywordOptions.of(line, 2, WITH_VALUE);
             options.account(HANDLED);
+            options.reportIgnored(Pattern.compile("allow-0rtt|mss|tcp-ut|prefer-client-ciphers|no-tlsv13"));
             line.entry().translated();
             for (String address : line.word(1).split(",", -1)) {
                 parse(address, line, options).forEach(bind -> addresses.putIfAbsent(bind.bind(), bind));

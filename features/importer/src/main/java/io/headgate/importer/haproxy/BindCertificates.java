@@ -8,6 +8,7 @@ import io.headgate.importer.tls.ClientAuthSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -38,6 +39,7 @@ final class BindCertificates {
     private final BindAddress address;
     private final List<Served> served = new ArrayList<>();
     private final Map<String, Optional<ClientAuthSettings>> exceptions = new LinkedHashMap<>();
+    private final Map<Path, Path> keys = new HashMap<>();
     private final @Nullable ClientAuthSettings policy;
     private @Nullable String obstacle;
     private boolean readsDirectory;
@@ -87,7 +89,7 @@ final class BindCertificates {
     }
 
     private void add(String name, List<String> names, @Nullable ClientAuthSettings its) {
-        Path path = file.path("crt-base", name, address.line());
+        Path path = stored(name).orElseGet(() -> file.path("crt-base", name, address.line()));
         List<Path> files = List.of(path);
         if (name.endsWith("/") || Files.isDirectory(path)) {
             readsDirectory = true;
@@ -96,6 +98,34 @@ final class BindCertificates {
                     .toList();
         }
         files.forEach(each -> served.add(new Served(each, names, its)));
+    }
+
+    /** Returns the file of a certificate in a {@code crt-store}, such as {@code @web/site}, and notes its key. */
+    private Optional<Path> stored(String reference) {
+        for (HaproxySection store : file.sections("crt-store")) {
+            for (HaproxyDirective load : store.all("load")) {
+                var options = KeywordOptions.of(load, 1, Pattern.compile(".*"));
+                String prefix = "@" + store.name() + "/";
+                String crt = options.value("crt");
+                if (reference.equals(prefix + options.value("alias"))
+                        || reference.equals(prefix + crt)
+                        || (store.name().isEmpty() && reference.equals(crt))) {
+                    store.header().entry().translated();
+                    options.account(Pattern.compile("crt|key|alias|ocsp|ocsp-update|issuer|sctl"));
+                    options.reportIgnored(Pattern.compile("ocsp|ocsp-update|sctl"));
+                    Path path = inStore(store, "crt-base", crt, load);
+                    options.get("key").ifPresent(key -> keys.put(path, inStore(store, "key-base", key.value(), load)));
+                    return Optional.of(path);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Path inStore(HaproxySection store, String base, String name, HaproxyDirective load) {
+        return store.use(base)
+                .map(line -> file.path(name.startsWith("/") ? name : line.word(1) + "/" + name, load))
+                .orElseGet(() -> file.path(base, name, load));
     }
 
     private @Nullable ClientAuthSettings policyOf(KeywordOptions options) {
@@ -162,7 +192,15 @@ final class BindCertificates {
 
     /** Adds {@code certificates} and {@code tls.client-auth} to a listener. */
     void addTo(OutputMap listener) {
-        served.stream().map(Served::file).distinct().forEach(path -> listener.add("certificates", withKey(path)));
+        served.stream()
+                .map(Served::file)
+                .distinct()
+                .forEach(path -> listener.add(
+                        "certificates",
+                        keys.containsKey(path)
+                                ? OutputMap.of("cert", path.toString())
+                                        .put("key", keys.get(path).toString())
+                                : withKey(path)));
         if (readsDirectory) {
             address.line().entry().differs("Certificates that you add to the directory must be added to the listener.");
         }

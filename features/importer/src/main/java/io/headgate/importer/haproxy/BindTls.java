@@ -4,6 +4,7 @@ import io.headgate.importer.haproxy.KeywordOptions.Option;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.source.Ledger;
 import io.headgate.importer.tls.CipherSettings;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -11,16 +12,14 @@ import java.util.stream.Stream;
 /** Translates the TLS options of a {@code bind} line. */
 record BindTls(HaproxyFile file, BindAddress address) {
 
-    void addTo(OutputMap listener, BindCertificates certificates) {
-        certificates.addTo(listener.put("protocol", "https"));
+    void addTo(OutputMap listener, BindCertificates certificates, boolean isTcp) {
+        certificates.addTo(listener.put("protocol", isTcp ? "tcp" : "https"));
         KeywordOptions options = address.options();
         Ledger.Entry entry = address.line().entry();
         if (options.has("strict-sni")) {
             entry.differs("A client with an unknown server name gets the first certificate.");
         }
-        if (options.has("ciphersuites")) {
-            entry.differs("Headgate's ciphers for TLS 1.3 are fixed.");
-        }
+        setting("ciphersuites").ifPresent(list -> list.entry().differs("Headgate's ciphers for TLS 1.3 are fixed."));
         Stream.concat(globalOptions().stream(), Stream.of(address.line()))
                 .filter(line -> line.words().contains("no-tls-tickets"))
                 .forEach(line -> line.entry().differs(CipherSettings.TICKETS));
@@ -28,7 +27,14 @@ record BindTls(HaproxyFile file, BindAddress address) {
             entry.unsupported("Its certificates are not on this machine. Replace the placeholder in the listener.");
             listener.add("certificates", OutputMap.of("cert", "/etc/headgate/certificate.pem"));
         }
-        if (options.has("no-alpn")
+        if (minVersion().matches("SSLv3|TLSv1\\.[01]")) {
+            entry.differs("Headgate requires at least TLS 1.2.");
+        }
+        if (isTcp) {
+            options.get("alpn")
+                    .ifPresent(alpn ->
+                            listener.map("tls").put("alpn", List.of(alpn.value().split(",", -1))));
+        } else if (options.has("no-alpn")
                 || (options.has("alpn") && !options.value("alpn").contains("h2"))) {
             listener.put("http2", false);
         }

@@ -60,7 +60,7 @@ final class BranchFacts {
     AclCondition simplify(AclCondition condition) {
         AclCondition simple = switch (condition) {
             case ValueTest test -> decide(test);
-            case Undecidable _ -> condition;
+            case Undecidable _, AclCondition.RateExceeded _ -> condition;
             case Negation(var negated) -> simplify(negated).negate();
             case AllOf(var parts) ->
                 AclCondition.allOf(parts.stream().map(this::simplify).toList());

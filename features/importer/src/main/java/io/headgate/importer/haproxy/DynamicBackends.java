@@ -2,16 +2,25 @@ package io.headgate.importer.haproxy;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** Turns a {@code use_backend} whose name is a sample expression into one rule for each name that it can yield. */
 final class DynamicBackends {
     private static final Pattern LOOKUP = Pattern.compile(
-            "([^%]*)%\\[([^]]+?)(?:,map(?:_(str|beg|end|sub|dir|dom|reg|ip))?\\(([^,)]+)(?:,([^)]*))?\\))?]([^%]*)");
+            "([^%]*)%\\[([^]]+?)(?:," + SampleMaps.CONVERTER.pattern() + ")?(?:,concat\\(([^,()]*)\\))?]([^%]*)");
+
+    /** Keys that select one backend. Those of a lower rank take precedence, and those of one rank do not overlap. */
+    private record Group(int rank, String backend) {}
 
     private DynamicBackends() {}
 
@@ -22,46 +31,75 @@ final class DynamicBackends {
             return List.of(rule);
         }
         String prefix = lookup.group(1);
-        String suffix = lookup.group(6);
+        String suffix = Objects.requireNonNullElse(lookup.group(6), "") + lookup.group(7);
         String method = Objects.requireNonNullElse(lookup.group(3), "str");
-        Optional<List<String[]>> table = lookup.group(4) == null
+        Optional<List<Map.Entry<String, String>>> table = lookup.group(4) == null
                 ? Optional.of(backendNames(file, prefix, suffix))
-                : file.lines(lookup.group(4), rule.line()).map(lines -> entries(lines, method));
+                : file.lines(lookup.group(4), rule.line()).map(SampleMaps::entries);
         if (table.isEmpty()) {
             return List.of(rule);
         }
+        // The names that are no backend all have the same effect.
+        Set<String> missing = new LinkedHashSet<>();
+        UnaryOperator<String> backendOf = value -> {
+            String name = prefix + value + suffix;
+            if (file.backend(name).isPresent()) {
+                return name;
+            }
+            missing.add(name);
+            return missing.iterator().next();
+        };
         List<ProxyRule> rules = new ArrayList<>();
-        for (String[] entry : table.get()) {
+        groups(table.get(), method, backendOf).forEach((group, keys) -> {
             List<String> condition = new ArrayList<>(rule.condition().isEmpty() ? List.of("if") : rule.condition());
-            condition.addAll(List.of("{", lookup.group(2), "-m", method, "--", entry[0], "}"));
-            rules.add(to(prefix + entry[1] + suffix, rule, condition));
+            condition.addAll(List.of("{", lookup.group(2), "-m", method, "--"));
+            condition.addAll(keys);
+            condition.add("}");
+            rules.add(to(group.backend(), rule, condition));
+        });
+        if (missing.size() > 1) {
+            rule.line().entry().differs(missing.size() + " names in the map are no backend of this file.");
         }
         // A name that is no backend ends the search, and leaves the request to the default backend.
         rules.add(to(prefix + Objects.requireNonNullElse(lookup.group(5), "") + suffix, rule, rule.condition()));
         return rules;
     }
 
-    private static List<String[]> backendNames(HaproxyFile file, String prefix, String suffix) {
+    private static List<Map.Entry<String, String>> backendNames(HaproxyFile file, String prefix, String suffix) {
         Pattern variable = Pattern.compile(Pattern.quote(prefix) + "(.+)" + Pattern.quote(suffix));
         return file.sections("backend", "listen").stream()
                 .map(backend -> variable.matcher(backend.name()))
                 .filter(Matcher::matches)
-                .map(name -> new String[] {name.group(1), name.group(1)})
+                .map(name -> Map.entry(name.group(1), name.group(1)))
                 .toList();
     }
 
     /** HAProxy looks prefixes and networks up in a tree, where the longest wins, and other keys in file order. */
-    private static List<String[]> entries(List<String> lines, String method) {
-        Comparator<String[]> longestFirst = Comparator.comparingInt(entry -> switch (method) {
-            case "beg" -> -entry[0].length();
-            case "ip" -> entry[0].matches(".*/[0-9]{1,3}") ? -Integer.parseInt(entry[0].replaceFirst(".*/", "")) : -128;
-            default -> 0;
-        });
-        return lines.stream()
-                .map(line -> line.split("\\s+", 2))
-                .filter(entry -> entry.length == 2)
-                .sorted(longestFirst)
-                .toList();
+    private static Map<Group, List<String>> groups(
+            List<Map.Entry<String, String>> entries, String method, UnaryOperator<String> backendOf) {
+        Map<String, String> backends = new LinkedHashMap<>();
+        entries.forEach(entry -> backends.computeIfAbsent(entry.getKey(), _ -> backendOf.apply(entry.getValue())));
+        Map<Group, List<String>> groups = new LinkedHashMap<>();
+        var group = new Group(0, "");
+        for (Map.Entry<String, String> entry : backends.entrySet()) {
+            String key = entry.getKey();
+            int rank = switch (method) {
+                case "str" -> 0;
+                case "beg" ->
+                    -(int) IntStream.range(1, key.length())
+                            .filter(end -> backends.containsKey(key.substring(0, end)))
+                            .count();
+                case "ip" -> key.matches(".*/[0-9]{1,3}") ? -Integer.parseInt(key.replaceFirst(".*/", "")) : -128;
+                default -> group.rank() + (group.backend().equals(entry.getValue()) ? 0 : 1);
+            };
+            group = new Group(rank, entry.getValue());
+            groups.computeIfAbsent(group, _ -> new ArrayList<>()).add(key);
+        }
+        Map<Group, List<String>> sorted = new LinkedHashMap<>();
+        groups.entrySet().stream()
+                .sorted(Comparator.comparingInt(each -> each.getKey().rank()))
+                .forEach(each -> sorted.put(each.getKey(), each.getValue()));
+        return sorted;
     }
 
     private static ProxyRule to(String backend, ProxyRule rule, List<String> condition) {

@@ -1,7 +1,10 @@
 package io.headgate.importer.haproxy;
 
 import io.headgate.importer.haproxy.AclCondition.Subject;
+import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;
+import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -18,6 +21,9 @@ sealed interface FetchedSample {
 
     /** The number of occurrences of a header. */
     record Count(String header) implements FetchedSample {}
+
+    /** The number in {@code Content-Length}. */
+    record Length() implements FetchedSample {}
 
     /** The path with the query. */
     record Target() implements FetchedSample {}
@@ -44,6 +50,21 @@ sealed interface FetchedSample {
     /** Bytes of the client's certificate, which a variable has in the encoding of one converter. */
     record Binary(String converter, String variable) implements FetchedSample {}
 
+    /** The path after a rewrite that has replaced only its start. */
+    record Rewritten(ValueTemplate text, PathOrigin origin) implements FetchedSample {}
+
+    /**
+     * The result of a map.
+     *
+     * @param method how the keys are compared, as in {@code -m}
+     * @param value the variable of the map in the output
+     */
+    record Lookup(FetchedSample key, String method, List<String> keys, boolean hasDefault, FetchedSample value)
+            implements FetchedSample {}
+
+    /** The rate of a stick table's counter, with the keys of a limit that counts the same requests. */
+    record Rate(String table, Duration period, OutputMap settings) implements FetchedSample {}
+
     /** A stand-in for a value that Headgate lacks. It suits routing, but not access rules. */
     record Approximate(FetchedSample standIn, String reason) implements FetchedSample {}
 
@@ -67,11 +88,13 @@ sealed interface FetchedSample {
         return switch (this) {
             case Absent _ -> Optional.of(ValueTemplate.EMPTY);
             case Text(var text) -> Optional.of(text);
+            case Rewritten rewritten -> Optional.of(rewritten.text());
+            case Lookup lookup -> lookup.value().template();
             case Target _ -> Optional.of(ValueTemplate.variable("uri"));
             case Base _ -> Optional.of(ValueTemplate.variable("authority").plus(ValueTemplate.variable("path")));
             case Approximate approximate -> approximate.standIn().template();
             case NameAttribute attribute -> attribute.ownVariable().map(ValueTemplate::variable);
-            case Count _, Version _, HasCertificate _, Binary _, Unavailable _ -> Optional.empty();
+            case Count _, Length _, Version _, HasCertificate _, Binary _, Rate _, Unavailable _ -> Optional.empty();
             // Host names mean the same in either case.
             case Part(var subject, var name, var folded) ->
                 folded && subject != Subject.HOST && subject != Subject.AUTHORITY

@@ -22,8 +22,8 @@ public final class HaproxyImporter implements Importer {
 
     @Override
     public OutputConfig translate(Path file, SourceFiles files, Ledger ledger) {
-        HaproxyFile source = HaproxyParser.parse(file, files, ledger, environment);
         var output = new OutputConfig();
+        HaproxyFile source = HaproxyParser.parse(file, files, ledger, environment, output);
         var frontends = new FrontendTranslator(source, output);
         for (HaproxySection frontend : source.sections("frontend", "listen")) {
             if (frontend.use("disabled").isEmpty()) {
@@ -31,6 +31,7 @@ public final class HaproxyImporter implements Importer {
             }
         }
         frontends.finish();
+        source.maps().removeUnused();
         source.sections().forEach(HaproxyVerdicts::complete);
         return output;
     }

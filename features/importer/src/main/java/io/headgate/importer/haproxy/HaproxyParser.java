@@ -1,5 +1,6 @@
 package io.headgate.importer.haproxy;
 
+import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.source.Ledger;
 import io.headgate.importer.source.SourceException;
 import io.headgate.importer.source.SourceFiles;
@@ -31,8 +32,8 @@ final class HaproxyParser {
             Pattern.compile("http-(request|response)|redirect|forwardfor|path(_\\w+)?|(req\\.)?hdr\\w*\\(.*");
 
     /** Matches the start of a line whose rest may be a credential. */
-    private static final Pattern BEFORE_SECRET =
-            Pattern.compile("(\\bstats\\s+auth|password|dynamic-cookie-key|(?i:authorization)|setenv\\s+\\S+)\\s.*");
+    private static final Pattern BEFORE_SECRET = Pattern.compile(
+            "(\\bstats\\s+auth|password|dynamic-cookie-key|(?i:authorization)|send\\s+\"?(?i:auth)\\\\?|setenv\\s+\\S+)\\s.*");
 
     /** The state of an {@code .if} block. */
     private enum Block {
@@ -52,9 +53,11 @@ final class HaproxyParser {
     private HaproxyParser(Ledger ledger, Map<String, String> environment) {
         this.ledger = ledger;
         this.environment = new HashMap<>(environment);
+        this.environment.putAll(TrafficLogs.FORMATS);
     }
 
-    static HaproxyFile parse(Path file, SourceFiles files, Ledger ledger, Map<String, String> environment) {
+    static HaproxyFile parse(
+            Path file, SourceFiles files, Ledger ledger, Map<String, String> environment, OutputConfig output) {
         var parser = new HaproxyParser(ledger, environment);
         int number = 0;
         for (String line : files.read(file).lines().toList()) {
@@ -76,8 +79,22 @@ final class HaproxyParser {
                         .filter(section -> section.kind().matches("backend|listen"))
                         .collect(Collectors.groupingBy(HaproxySection::name)),
                 parser.environment,
-                file.toAbsolutePath().resolveSibling(""),
-                files);
+                file.toAbsolutePath().normalize().resolveSibling(""),
+                files,
+                new SampleMaps(output),
+                parser.trackers(),
+                new HashMap<>(),
+                new HashMap<>());
+    }
+
+    private Set<String> trackers() {
+        List<String> words = sections.stream()
+                .flatMap(section -> section.ownDirectives().stream())
+                .flatMap(line -> line.words().stream())
+                .toList();
+        return words.stream().anyMatch(StickCounters.FETCH.asPredicate())
+                ? words.stream().filter(word -> word.startsWith("track-sc")).collect(Collectors.toSet())
+                : Set.of();
     }
 
     /** Documentation often shows only a frontend and a backend, for a file whose defaults have {@code mode http}. */
@@ -157,7 +174,8 @@ final class HaproxyParser {
             global = section;
         } else if (header.is("defaults")) {
             defaultsSections.add(section);
-        } else if (header.is("listen") && header.words().size() == 3) {
+        } else if ((header.is("listen") || header.is("frontend"))
+                && header.words().size() == 3) {
             // Before version 1.6, the address followed the name.
             section.add(new HaproxyDirective(List.of("bind", header.word(2)), header.entry()));
         }

@@ -97,6 +97,10 @@ final class HaproxySection {
         return selectsRestrictedBackend;
     }
 
+    boolean hasServers() {
+        return byFirstWord.containsKey("server") || byFirstWord.containsKey("server-template");
+    }
+
     boolean isHttp() {
         return use("mode").filter(mode -> mode.is("mode http")).isPresent();
     }

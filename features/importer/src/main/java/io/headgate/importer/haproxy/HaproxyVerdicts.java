@@ -16,36 +16,60 @@ final class HaproxyVerdicts {
     /** The first rule whose expression matches the first words of a directive applies. */
     private static final List<Rule> RULES = List.of(
             unnecessary(
-                    "daemon|master-worker|pidfile|chroot|user|group|[ug]id|ulimit-n|setcap|quiet|debug|node|id"
-                            + "|description|strict-limits|insecure-.*|external-check$|hard-stop-after|mworker-.*"
-                            + "|zero-warning|localpeer|expose-experimental-directives",
+                    "daemon|master-worker|pidfile|chroot|user|group|[ug]id|ulimit-n|setcap|quiet|debug|node|id|guid"
+                            + "|description|(no )?strict-limits|insecure-.*|external-check$|mworker-.*|zero-warning|localpeer"
+                            + "|expose-\\w+-directives|set-dumpable|fd-hard-limit|default-path|stats bind-process",
                     "The service manager runs Headgate."),
+            differs(
+                    "hard-stop-after|grace|close-spread-time",
+                    "Headgate ends its connections after the time in the key drain."),
+            differs(
+                    "option (http-server-close|httpclose|forceclose|http-tunnel)|http-reuse never",
+                    "Headgate keeps connections open, and reuses those to endpoints for any client."),
+            differs(
+                    "option prefer-last-server|hash-balance-factor|fullconn",
+                    "Headgate balances each request by the pool's policy alone."),
+            differs(
+                    "option (abortonclose|nolinger)|timeout (client|server)-fin",
+                    "Headgate treats a connection that one side has closed like any other, until its timeout."),
+            differs("(cli|srv)tcpka-.*|option idle-close-on-response", "Headgate has its own fixed setting."),
+            differs("maxssl(conn|rate)", "Headgate limits only the connections of a listener."),
+            differs("ssl-dh-param-file|tune.ssl.default-dh-param", "Headgate has no DHE ciphers."),
+            differs("ssl-default-server-.*", "Headgate connects with TLS 1.2 or 1.3, and its own ciphers."),
+            differs("unix-bind", "Give each Unix listener its full path and its mode."),
             unnecessary(
-                    "tune\\..*|nb(proc|thread)|cpu-map|thread-groups?|max(ssl|pipes|comp|zlib)\\w*|spread-checks"
-                            + "|backlog|fullconn|hash-.*|http-reuse|no(epoll|splice|reuseport)|bind-process"
-                            + "|option (http-server-close|httpclose|forceclose|http-keep-alive|http-no-delay"
-                            + "|http-pretend-keepalive|prefer-last-server|(cli|srv)?tcpka|tcp-smart-.*|splice-.*"
-                            + "|nolinger|abortonclose|http-buffer-request|http-use-htx|independent-streams"
-                            + "|idle-close-on-response)|(cli|srv)tcpka-.*|timeout (client-fin|server-fin|queue|tarpit)"
-                            + "|tcp-request inspect-delay|filter compression",
-                    "Headgate manages its threads, buffers and connections itself."),
+                    "tune\\..*|nb(proc|thread)|cpu-.*|numa-.*|thread-groups?|max(pipes|comp|zlib)\\w*|(max-)?spread-checks"
+                            + "|backlog|hash-type|http-reuse|no(e?poll|kqueue|splice|reuseport)|bind-process|httpclient\\..*|profiling\\..*"
+                            + "|option (http-keep-alive|http-no-delay|http-pretend-keepalive|(cli|srv)?tcpka|tcp-smart-.*|splice-.*"
+                            + "|http-use-htx|independ[ae]nt-streams|contstats|socket-stats)|timeout tarpit|tcp-request inspect-delay"
+                            + "|filter compression",
+                    "It only tunes HAProxy's own process."),
             unnecessary("(option )?redispatch|retries", "Headgate retries a failed connection on another endpoint."),
+            differs("stats socket", "There is no runtime API. Use headgate status, drain and apply."),
+            differs("stats admin", "The page is read-only. Use headgate drain."),
+            differs("stats (refresh|show-.*)", "Headgate's page has no such setting."),
+            unnecessary("stats", "Headgate's page does not need it."),
+            unnecessary("log global", "No request is logged through it."),
+            differs(
+                    "log|log-format-sd|error-log-format|option log-health-checks",
+                    "Headgate logs events, such as a failed health check, to standard error."),
+            unnecessary("option (dontlognull|http-ignore-probes)", "Headgate logs no connection without a request."),
+            differs("unique-id-format", "Headgate has its own request id."),
             unnecessary(
-                    "stats (socket|timeout|maxconn)",
-                    "The admin listener and headgate status replace the runtime API."),
-            unnecessary(
-                    "log|log-.*|error-log-format|capture|declare|unique-id-format|option (httplog|httpslog|tcplog"
-                            + "|dontlog.*|log-.*|logasap|http-ignore-probes|contstats|socket-stats)",
-                    "Set access-log for a log of requests. Headgate logs events to standard error."),
-            unnecessary("ssl-.*|(ca|crt)-base", "No listener needs it, or Headgate has a fixed setting."),
-            unnecessary(
-                    "(load-)?server-state-.*|dynamic-cookie-key|stick-table",
-                    "Headgate keeps the state of endpoints and sessions itself."),
+                    "log-.*|capture|declare|option (https?log|tcplog|dontlog-normal|log-separate-errors|logasap)",
+                    "No log of the output has a use for it."),
+            unnecessary("ssl-.*|(ca|crt|key)-base", "No listener or pool of the output needs it."),
+            differs("(load-)?server-state-.*", "A restarted node checks its endpoints again."),
+            unnecessary("dynamic-cookie-key|stick-table", "Headgate keeps the state of sessions itself."),
+            differs(
+                    "errorfile [0-9]+ (/dev/null|" + LocalReplies.STOCK_PAGE.pattern() + ")",
+                    "Headgate sends its own short text in place of HAProxy's page."),
             unsupported(
                     "errorfile (400|408|413|414|431|500) (?!.*/errors/[0-9]+\\.http).*",
                     "Headgate sends its own response for such errors."),
-            unnecessary("errorfile|errorfiles", "Headgate uses its own response for this error."),
-            unsupported("stats", RuleActions.STATS_ADVICE),
+            differs(
+                    "errorfile|errorfiles",
+                    "No route uses the page. If Headgate has this error, it sends its own short text."),
             unsupported("lua-.*", "Headgate does not run Lua."),
             unsupported("stick", "A pool's persistence follows the client's address, a header or Headgate's cookie."),
             unsupported("errorloc.*|http-error", "Use error-pages on the routes."),
@@ -55,16 +79,21 @@ final class HaproxyVerdicts {
                     "acl|http-(request|response|after-response)|tcp-(request|response) (connection|session|content)"
                             + "|use_backend|use-server|redirect|default_backend|(default-)?server|mode|maxconn|balance"
                             + "|(use-|filter )fcgi-app|cookie|retry-on|enabled|disabled|(http|tcp|external)-check"
-                            + "|monitor(-uri| fail)|compression (algo|type|offload)|(con|cli|srv)timeout"
-                            + "|timeout (connect|client|server|tunnel|check|http-.*)|option (forwardfor|forwarded"
+                            + "|monitor(-uri| fail)|compression (algo|type|offload|direction response)|(con|cli|srv)timeout"
+                            + "|timeout (connect|client|server|tunnel|check|queue|http-.*)|option (forwardfor|forwarded|http-buffer-request"
                             + "|originalto|httpchk|allbackups|\\w+-check|smtpchk|ssl-hello-chk)",
                     "It has no effect on any request."),
+            unnecessary("no (option|log)", "It turns off something that Headgate does not do."),
             unsupported(".*", "Headgate has no equivalent."));
 
     private HaproxyVerdicts() {}
 
     private static Rule unnecessary(String keywords, String reason) {
         return new Rule(Pattern.compile("(?:no )?(?:" + keywords + ")(?: .*)?"), Ledger.Entry::unnecessary, reason);
+    }
+
+    private static Rule differs(String keywords, String difference) {
+        return new Rule(Pattern.compile("(?:" + keywords + ")(?: .*)?"), Ledger.Entry::differs, difference);
     }
 
     private static Rule unsupported(String keywords, String advice) {
@@ -95,6 +124,12 @@ final class HaproxyVerdicts {
                     whole(section, entry -> entry.unnecessary("No authenticator of the output uses it."));
                 }
             }
+            case "crt-store" -> whole(section, entry -> entry.unnecessary("No listener uses it."));
+            case "peers" ->
+                whole(
+                        section,
+                        entry -> entry.differs(
+                                "Nodes exchange no stick tables. Give a rate limit scope: global to share it."));
             case "cache" -> whole(section, entry -> entry.unsupported("Headgate has no response cache."));
             default -> whole(section, entry -> entry.unsupported("Headgate has no equivalent of this section."));
         }
@@ -108,7 +143,12 @@ final class HaproxyVerdicts {
     private static void byKeyword(HaproxySection section) {
         section.header().entry().translated();
         for (HaproxyDirective line : section.ownDirectives()) {
-            if (!line.entry().hasVerdict() || line.is("stats")) {
+            if (section.kind().matches("frontend|backend|listen")
+                    && !section.isHttp()
+                    && !line.entry().hasVerdict()
+                    && line.word(0).matches("(req|rsp)i?(add|rep)|stats")) {
+                line.entry().unnecessary("HAProxy ignores it in TCP mode.");
+            } else if (!line.entry().hasVerdict() || line.is("stats admin")) {
                 String text = String.join(" ", line.words()).replaceAll("\\s", " ");
                 RULES.stream()
                         .filter(rule -> rule.keyword().matcher(text).matches())

@@ -1,12 +1,16 @@
 package io.headgate.importer.haproxy;
 
+import io.headgate.importer.header.HeaderEdit;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;
+import io.headgate.importer.output.WholeRegex;
 import io.headgate.importer.source.Ledger;
 import io.headgate.importer.tls.ClientAuthSettings;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -36,17 +40,46 @@ record HeaderActions(ProxyRule rule, SampleExpressions samples) {
     private static final Pattern REMOVES_PORT =
             Pattern.compile("\\^?\\((\\.|\\[\\^:])[*+]\\??\\):(\\.|\\[0-9]|\\\\d)[*+]\\$?");
 
-    /** Expressions such as {@code ^http://app/(.*)}: literal text, and a group for the rest. */
-    private static final Pattern LITERAL_START =
-            Pattern.compile("(?:\\^|(?=https?:))((?:[\\w:/.-]|\\\\[./])+)\\(\\.\\*\\)\\$?");
+    /** A reference to a group, an escaped character, or other text of a replacement. */
+    private static final Pattern REPLACEMENT_PART = Pattern.compile("\\\\([0-9])|\\\\(.)|[^\\\\]+");
 
     Optional<RuleEffect> effect() {
         HaproxyDirective action = rule.action();
         String name = action.word(1).toLowerCase(Locale.ROOT);
+        if (name.endsWith(":")) {
+            action.entry().differs("The name is sent without its colon.");
+            name = name.substring(0, name.length() - 1);
+        }
         if (HOP_BY_HOP.matcher(name).matches()) {
-            action.entry().unnecessary("Headgate manages connections and framing itself.");
+            action.entry().differs("Headgate manages connections and framing itself, and ignores the rule.");
             return Optional.empty();
         }
+        // A route's other keys depend on these edits, so they need routes of their own.
+        boolean needsRoute = (!rule.isForResponse() && name.matches("host|x-forwarded-for"))
+                || editsCookieAttributes(rule)
+                || (action.is("del-header") && action.words().size() > 2);
+        return effect(name).map(effect -> needsRoute ? effect : effect.asHeaderEdit());
+    }
+
+    /** Returns whether a rule only adds attributes to every cookie. */
+    static boolean editsCookieAttributes(ProxyRule rule) {
+        HaproxyDirective action = rule.action();
+        return rule.isForResponse()
+                && action.word(0).startsWith("replace-")
+                && action.word(1).equalsIgnoreCase("set-cookie")
+                && (matchesAll(action.word(2))
+                        || LACKS_ATTRIBUTE.matcher(action.word(2)).matches())
+                && COOKIE_ATTRIBUTES
+                        .matcher(action.word(3).toLowerCase(Locale.ROOT))
+                        .matches();
+    }
+
+    private static boolean matchesAll(String regex) {
+        return regex.matches("\\^?(\\(\\^?\\.[*+]\\)|\\.[*+])\\$?");
+    }
+
+    private Optional<RuleEffect> effect(String name) {
+        HaproxyDirective action = rule.action();
         if (action.is("del-header")) {
             return action.words().size() > 2 && !action.word(3).equals("str")
                     ? removalByPattern(name, action.word(3))
@@ -81,9 +114,7 @@ record HeaderActions(ProxyRule rule, SampleExpressions samples) {
     }
 
     private void add(HeaderRuleEdits edits, String name, ValueTemplate value) {
-        if (name.equals("set-cookie") && edits.adds(name)) {
-            rule.line().entry().unsupported("A route can add only one Set-Cookie header.");
-        } else if (!rule.isForResponse()
+        if (!rule.isForResponse()
                 && (name.equals("host") || FORWARDING.matcher(name).matches())) {
             edits.set(name, value);
         } else {
@@ -117,7 +148,7 @@ record HeaderActions(ProxyRule rule, SampleExpressions samples) {
             if (method.equals("reg") && !pattern.startsWith("^")) {
                 entry.differs("Only names that start with " + prefix.get() + " are removed.");
             }
-            Consumer<RequestBranch> remove = taken -> edits(taken).removePrefix(prefix.get());
+            Consumer<RequestBranch> remove = taken -> edits(taken).apply(HeaderEdit.removePrefix(prefix.get()));
             return Optional.of(new RuleEffect(AclCondition.always(), remove, (taken, _) -> remove.accept(taken)));
         }
         String advice = "Headgate removes headers by name or prefix. List them under remove or remove-prefixes.";
@@ -140,11 +171,8 @@ record HeaderActions(ProxyRule rule, SampleExpressions samples) {
 
     private Optional<RuleEffect> replacement(String name) {
         HaproxyDirective action = rule.action();
-        boolean matchesAll = action.word(2).matches("\\^?(\\(\\^?\\.[*+]\\)|\\.[*+])\\$?");
         Matcher attributes = COOKIE_ATTRIBUTES.matcher(action.word(3).toLowerCase(Locale.ROOT));
-        boolean matchesCookies =
-                matchesAll || LACKS_ATTRIBUTE.matcher(action.word(2)).matches();
-        if (matchesCookies && name.equals("set-cookie") && rule.isForResponse() && attributes.matches()) {
+        if (editsCookieAttributes(rule) && attributes.matches()) {
             OutputMap cookies = OutputMap.of("name", "*");
             for (String attribute : attributes.group(1).substring(1).split(";", -1)) {
                 switch (attribute.strip()) {
@@ -155,7 +183,7 @@ record HeaderActions(ProxyRule rule, SampleExpressions samples) {
             }
             return Optional.of(RuleEffect.harmless(taken -> taken.route().add("cookies", cookies)));
         }
-        if (matchesAll && name.equals("host") && !action.word(3).contains("\\")) {
+        if (matchesAll(action.word(2)) && name.equals("host") && !action.word(3).contains("\\")) {
             return assignment(name, action.word(3));
         }
         if (name.equals("host")
@@ -163,34 +191,66 @@ record HeaderActions(ProxyRule rule, SampleExpressions samples) {
                 && action.word(3).equals("\\1")) {
             return assignment(name, "%[req.hdr(host),host_only]");
         }
-        Matcher start = LITERAL_START.matcher(action.word(2));
-        if (name.equals("location") && rule.isForResponse() && start.matches()) {
-            return relocation(start.group(1), action.word(3));
+        Optional<WholeRegex> regex = WholeRegex.ofSearch(action.word(2), /* ignoreCase= */ false);
+        Optional<ValueTemplate> with = regex.flatMap(whole -> withGroups(action.word(3), whole.groups()));
+        boolean isList = action.is("replace-value") && !name.matches("host|location");
+        if (with.isEmpty() || (isList && mayStrip(name))) {
+            return untranslatedReplacement(name);
         }
-        return untranslatedReplacement(name);
+        if (isList) {
+            action.entry().differs("It applies to each line as a whole, and not to the values between its commas.");
+        }
+        if (name.equals("host") && !rule.isForResponse()) {
+            return hostReplacement(regex.get(), with.get());
+        }
+        var edit = HeaderEdit.replace(name, "^(?:" + regex.get().regex() + ")$", with.get());
+        Consumer<RequestBranch> replace = taken -> edits(taken).apply(edit);
+        return Optional.of(mayStrip(name) ? RuleEffect.restricting(rule, replace) : RuleEffect.harmless(replace));
     }
 
-    /** Translates the replacement of the start of a redirect's target. */
-    private Optional<RuleEffect> relocation(String expression, String replacement) {
-        Optional<ValueTemplate> to = replacement.matches("[^\\\\]+\\\\1")
-                ? samples.format(replacement.substring(0, replacement.length() - 2))
-                : Optional.empty();
-        if (to.isEmpty()) {
-            return untranslatedReplacement("location");
+    private Optional<RuleEffect> hostReplacement(WholeRegex regex, ValueTemplate with) {
+        Optional<ValueTemplate> host = samples.sample("req.hdr(host)").template();
+        return host.isEmpty()
+                ? untranslatedReplacement("host")
+                : Optional.of(RuleEffect.harmless(taken -> taken.requestHeaders()
+                        .set(
+                                "host",
+                                samples.file()
+                                        .maps()
+                                        .replaced(SampleMaps.REPLACED_HOST, host.get(), regex.regex(), with))));
+    }
+
+    private Optional<ValueTemplate> withGroups(String replacement, int groups) {
+        ValueTemplate result = ValueTemplate.EMPTY;
+        for (MatchResult part : REPLACEMENT_PART.matcher(replacement).results().toList()) {
+            if (part.group(1) == null) {
+                Optional<ValueTemplate> text = samples.format(Objects.requireNonNullElse(part.group(2), part.group()))
+                        .filter(value -> value.toString().matches("(?!.*\\$\\{[1-9]})[\\t -~]*"));
+                if (text.isEmpty()) {
+                    return text;
+                }
+                result = result.plus(text.get());
+            } else if (part.group(1).equals("0")) {
+                return Optional.empty();
+            } else if (Integer.parseInt(part.group(1)) <= groups) {
+                result = result.plus(ValueTemplate.variable(part.group(1)));
+            }
         }
-        rule.line().entry().differs("It also applies to Refresh, and only the first rule that matches applies.");
-        String from = expression.replace("\\", "");
-        return Optional.of(RuleEffect.harmless(taken ->
-                taken.route().add("locations", OutputMap.of("from", from).put("to", to.get()))));
+        return Optional.of(result);
+    }
+
+    /** Returns whether a replacement may be there to keep a client's value from the backend. */
+    private boolean mayStrip(String name) {
+        return !rule.isForResponse()
+                && (name.equals("cookie")
+                        || rule.action().word(3).isEmpty()
+                        || IDENTITY.matcher(name).matches());
     }
 
     private Optional<RuleEffect> untranslatedReplacement(String name) {
         HaproxyDirective action = rule.action();
-        String advice = "Headgate cannot edit part of a header. Use set, or the keys cookies and locations.";
-        boolean mayStrip = name.equals("cookie")
-                || action.word(3).isEmpty()
-                || IDENTITY.matcher(name).matches();
-        if (mayStrip && !rule.isForResponse()) {
+        String advice = "Headgate cannot make this replacement. Write it with replace in the route's headers.";
+        if (mayStrip(name)) {
             return Optional.of(RuleEffect.restricting(rule, taken -> taken.deny(action.entry(), advice)));
         }
         action.entry().unsupported(advice);

@@ -68,4 +68,11 @@ record KeywordOptions(List<Option> options) {
             }
         }
     }
+
+    /** Reports the options with these names, which have no effect in Headgate. */
+    void reportIgnored(Pattern names) {
+        options.stream()
+                .filter(option -> names.matcher(option.name()).matches())
+                .forEach(option -> option.entry().differs("Headgate ignores " + option.name() + "."));
+    }
 }

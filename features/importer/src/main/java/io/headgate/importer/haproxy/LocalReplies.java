@@ -15,12 +15,13 @@ import java.util.regex.Pattern;
 
 /** Translates the responses that HAProxy generates itself: denials, redirects and error pages. Used for one import. */
 final class LocalReplies {
-    private static final String AFTER_RESPONSE = "http-after-response";
+    static final String AFTER_RESPONSE = "http-after-response";
     private static final int MAX_BODY_CHARACTERS = 65_536;
     private static final Pattern STATUS_LINE = Pattern.compile("HTTP/1\\.[01] ([2-5][0-9][0-9]).*");
 
     /** The pages that come with HAProxy, which only repeat the status. */
-    private static final Pattern STOCK_PAGE = Pattern.compile("(/usr/local)?/etc/haproxy/errors/[0-9]{3}\\.http");
+    static final Pattern STOCK_PAGE =
+            Pattern.compile("((/usr/local)?/etc/haproxy/error(s|files)|/usr/share/haproxy)/[0-9]{3}\\.http");
 
     private static final Pattern STOCK_BODY = Pattern.compile("(?s)<html><body><h1>[0-9]{3} [^<]*</h1>[^<]*</body>.*");
 
@@ -108,24 +109,19 @@ final class LocalReplies {
         }
     }
 
-    private Optional<String> body(String keyword, String value, SampleExpressions samples) {
+    private Optional<ValueTemplate> body(String keyword, String value, SampleExpressions samples) {
         Optional<String> text = switch (keyword) {
             case "string", "lf-string" -> Optional.of(value);
             case "file", "lf-file" -> file.read(value, samples.line());
             default -> Optional.empty();
         };
-        if (keyword.startsWith("lf-")) {
-            text = text.flatMap(samples::format)
-                    .filter(ValueTemplate::isLiteral)
-                    .map(ValueTemplate::text);
-        }
         text = text.filter(body -> body.length() <= MAX_BODY_CHARACTERS);
         if (text.isEmpty()) {
             samples.line()
                     .entry()
-                    .unsupported("The body is left out. It must be constant text on this machine, of at most 64 KiB.");
+                    .unsupported("The body is left out. It must be on this machine, and have at most 64 KiB.");
         }
-        return text;
+        return keyword.startsWith("lf-") ? text.flatMap(samples::format) : text.map(ValueTemplate::literal);
     }
 
     /** Returns the response that replaces an error of this status, unless it is HAProxy's own. */
@@ -263,7 +259,7 @@ final class LocalReplies {
     }
 
     private static Reply redirect(int status, ValueTemplate location) {
-        boolean isUrl = location.toString().matches("(https?://|/(?!/)|\\$\\{(uri|path)}).*");
+        boolean isUrl = location.toString().matches("(https?://|/(?!/)|\\$\\{(uri|path|map\\.[\\w-]+)}).*");
         Reply reply = isUrl
                 ? new Reply(
                         OutputMap.of("redirect", OutputMap.of("status", status).put("location", location)),

@@ -1,7 +1,6 @@
 package io.headgate.importer.haproxy;
 
-import io.headgate.importer.haproxy.AclCondition.Subject;
-import io.headgate.importer.haproxy.AclCondition.ValueTest;
+import io.headgate.importer.header.HeaderEditWriter;
 import io.headgate.importer.output.OutputMap;
 import java.util.List;
 
@@ -10,17 +9,22 @@ import java.util.List;
  *
  * @param name not yet unique
  * @param guard the conditions, which must all hold
- * @param settings all keys but {@code name}, {@code listeners} and {@code match}
+ * @param settings all keys but {@code name}, {@code listeners}, {@code match} and {@code headers}
  */
-record PlannedRoute(String name, List<AclCondition> guard, OutputMap settings) {
-    /** Returns whether the next route would do the same with all of this one's requests. */
-    boolean isCoveredBy(PlannedRoute next) {
-        return settings.equals(next.settings) && guard.containsAll(next.guard);
+record PlannedRoute(String name, List<AclCondition> guard, OutputMap settings, List<HeaderEditWriter.Step> headers) {
+    boolean forwards() {
+        return settings.has("pool");
     }
 
-    boolean testsClient() {
-        return guard.stream()
-                .flatMap(AclCondition::leaves)
-                .anyMatch(leaf -> leaf instanceof ValueTest test && test.subject() == Subject.CLIENT);
+    /** Returns whether the next route would do the same with all of this one's requests. */
+    boolean isCoveredBy(PlannedRoute next) {
+        return settings.equals(next.settings) && headers.equals(next.headers) && guard.containsAll(next.guard);
+    }
+
+    /** Returns whether the client's address decides on the route, its edits or its limits. */
+    boolean testsClient(SampleMaps maps) {
+        String written = AclMatchWriter.match(maps.compact(guard)) + " "
+                + headers.stream().map(HeaderEditWriter.Step::match).toList();
+        return settings.has("limits") || written.contains("client: [") || maps.readsClient(written);
     }
 }

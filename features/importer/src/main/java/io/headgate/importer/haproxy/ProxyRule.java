@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -25,6 +27,8 @@ record ProxyRule(
 
     private static final Pattern OTHER_RESTRICTION =
             Pattern.compile("block|(req|rsp)i?(deny|tarpit)|reqi?del|monitor-net");
+
+    private static final Pattern READS_HEADER = Pattern.compile("hdr\\w*\\(([\\w-]+)|cook|http_auth");
 
     /** Returns the rules of a frontend, in the order in which HAProxy evaluates them. */
     static List<ProxyRule> ofFrontend(HaproxyFile file, HaproxySection frontend) {
@@ -68,7 +72,7 @@ record ProxyRule(
         List<HaproxyDirective> stats = section.all("stats");
         if (!stats.isEmpty()) {
             String uri = section.use("stats uri").map(line -> line.word(2)).orElse("/haproxy?stats");
-            rules.add(conditional(section, stats.getFirst(), "{", "url_beg", uri, "}"));
+            rules.add(synthetic(section, stats.getFirst(), List.of("stats"), List.of("if", "{", "url_beg", uri, "}")));
         }
         rules.addAll(LegacyRules.ofRequest(section));
         rules.addAll(ofKeyword(section, "redirect"));
@@ -128,7 +132,28 @@ record ProxyRule(
     /** Returns whether the action may keep a request from the servers, or exempt it from a rule that does. */
     boolean controlsAccess() {
         return !action.word(0)
-                .matches("use_backend|use-server|" + FORWARD + "|capture|(un)?set-.*|(add|del|replace)-.*");
+                .matches("use_backend|use-server|" + FORWARD
+                        + "|capture|track-sc.|wait-for-.*|cache-.*|(un)?set-.*|(add|del|replace)-.*");
+    }
+
+    /** Returns whether the action only refuses the request. */
+    boolean rejects() {
+        return !isForResponse()
+                && (action.word(0).matches("deny|block|tarpit|reject|silent-drop") || action.is("return status 429"));
+    }
+
+    /** Returns the request headers that the rule or its ACLs may read, in lower case. */
+    Set<String> headersRead() {
+        Stream<String> ofAcls = condition.stream()
+                .flatMap(word -> section.acls(word.replaceFirst("^!+", "")).stream())
+                .flatMap(acl -> acl.words().stream());
+        return Stream.of(action.words().stream(), condition.stream(), ofAcls)
+                .flatMap(words -> words)
+                .flatMap(word -> READS_HEADER.matcher(word).results())
+                .map(fetch -> fetch.group(1) != null
+                        ? fetch.group(1).toLowerCase(Locale.ROOT)
+                        : fetch.group().equals("cook") ? "cookie" : "authorization")
+                .collect(Collectors.toSet());
     }
 
     /** Returns whether an approximation of the condition could let a request pass that HAProxy stops. */
@@ -144,8 +169,7 @@ record ProxyRule(
     }
 
     private boolean restricts(HaproxySection backend) {
-        return (backend.all("server").isEmpty()
-                        && backend.all("server-template").isEmpty())
+        return !backend.hasServers()
                 || Stream.concat(
                                 ofBackend(section, backend).stream(),
                                 ofSets(backend, "tcp-response content", "http-response").stream())
@@ -154,6 +178,12 @@ record ProxyRule(
 
     /** Returns the parts of the request that the action edits, in the form of {@link RequestBranch#obscure}. */
     Optional<String> editedParts() {
+        if (isForResponse() && action.word(0).matches("\\w+-(header|value)")) {
+            return Optional.of("response "
+                    + (action.is("del-header") && action.words().size() > 2
+                            ? ".*"
+                            : Pattern.quote(action.word(1).toLowerCase(Locale.ROOT))));
+        }
         return Optional.ofNullable(
                 switch (isForResponse() ? "" : action.word(0)) {
                     case "set-header", "add-header", "del-header", "replace-header", "replace-value" -> {

@@ -1,6 +1,7 @@
 package io.headgate.importer.haproxy;
 
 import io.headgate.importer.haproxy.AclCondition.Subject;
+import io.headgate.importer.header.HeaderEditWriter;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,12 +32,20 @@ final class RequestBranch {
     private final Map<String, FetchedSample> variables = new HashMap<>();
     private final Set<String> obscured = new HashSet<>();
     private final Map<HaproxyUsers, String> authenticators = new LinkedHashMap<>();
+    private final Set<String> limits = new LinkedHashSet<>();
+    private Object accessLog = "off";
+    private boolean buffersRequest;
     private BranchFacts facts = new BranchFacts();
     private HeaderRuleEdits requestHeaders = new HeaderRuleEdits();
     private HeaderRuleEdits responseHeaders = new HeaderRuleEdits();
     private OutputMap route = new OutputMap();
     private List<ProxyRule> rules;
     private ValueTemplate path = PATH;
+
+    /** The variable at the end of {@link #path} that is the rest of the client's path, behind {@link #removedStart}. */
+    private ValueTemplate rest = PATH;
+
+    private String removedStart = "";
     private ValueTemplate query = QUERY;
     private AclCondition captures = AclCondition.always();
     private @Nullable HaproxySection backend;
@@ -58,7 +68,12 @@ final class RequestBranch {
         copy.requestHeaders = requestHeaders.copy();
         copy.responseHeaders = responseHeaders.copy();
         copy.route = route.copy();
+        copy.limits.addAll(limits);
+        copy.accessLog = accessLog;
+        copy.buffersRequest = buffersRequest;
         copy.path = path;
+        copy.rest = rest;
+        copy.removedStart = removedStart;
         copy.query = query;
         copy.captures = captures;
         copy.backend = backend;
@@ -116,7 +131,8 @@ final class RequestBranch {
     /**
      * Records that HAProxy may have edited parts of the request in a way that the routes do not.
      *
-     * @param parts a regular expression for {@code path}, {@code query}, {@code method} or {@code header NAME}
+     * @param parts a regular expression for {@code path}, {@code query}, {@code method}, {@code header NAME} or
+     *     {@code response NAME}
      */
     void obscure(String parts) {
         obscured.add(parts);
@@ -147,7 +163,50 @@ final class RequestBranch {
     }
 
     FetchedSample path() {
-        return path.equals(PATH) ? FetchedSample.part(Subject.PATH, "") : new FetchedSample.Text(path);
+        if (path.equals(PATH)) {
+            return FetchedSample.part(Subject.PATH, "");
+        }
+        return !path.isLiteral()
+                        && path.equals(ValueTemplate.literal(path.text()).plus(rest))
+                ? new FetchedSample.Rewritten(path, new PathOrigin(path.text(), removedStart))
+                : new FetchedSample.Text(path);
+    }
+
+    /** Records the group that holds the rest of the client's path behind a start; an empty template if there is none. */
+    void setRest(ValueTemplate group, String start) {
+        rest = group;
+        removedStart = start;
+    }
+
+    /** Returns whether anything but the path uses the groups of the last expression, which another one would replace. */
+    boolean usesGroups() {
+        return Stream.of(
+                        Stream.of(query),
+                        requestHeaders.values(),
+                        variables.values().stream().flatMap(value -> value.template().stream()))
+                .flatMap(values -> values)
+                .anyMatch(value -> value.toString().matches("(?s).*\\$\\{[1-9]}.*"));
+    }
+
+    boolean isTcp() {
+        return variables.containsKey(SERVER_NAME);
+    }
+
+    boolean hasLimit(String limit) {
+        return limits.contains(limit);
+    }
+
+    void addLimit(String limit) {
+        limits.add(limit);
+    }
+
+    /** Sets the value of the route's {@code access-log}. */
+    void logTo(Object logs) {
+        accessLog = logs;
+    }
+
+    void bufferRequest() {
+        buffersRequest = true;
     }
 
     ValueTemplate query() {
@@ -171,7 +230,7 @@ final class RequestBranch {
     /** Replaces the path. {@code groups} is the test whose captures the new path uses, or true. */
     void setPath(ValueTemplate newPath, AclCondition groups) {
         path = newPath;
-        captures = AclCondition.allOf(List.of(captures, groups));
+        captures = AclCondition.allOf(List.of(groups, captures));
     }
 
     void setQuery(ValueTemplate newQuery) {
@@ -251,13 +310,24 @@ final class RequestBranch {
     }
 
     /** Returns the route, once no rules are left. */
-    PlannedRoute finish() {
-        responseHeaders.writeTo(route.map("headers").map("response"));
+    PlannedRoute finish(SampleMaps maps) {
+        List<HeaderEditWriter.Step> headers = new ArrayList<>();
+        if (route.has("pool")) {
+            headers.addAll(requestHeaders.steps("request", facts, maps));
+            if (buffersRequest) {
+                route.put("buffer", OutputMap.of("request", true));
+            }
+        }
+        headers.addAll(responseHeaders.steps("response", facts, maps));
+        route.put("access-log", accessLog);
+        if (!limits.isEmpty() && !route.has("drop")) {
+            route.put("limits", limits);
+        }
         if (!route.has("drop")) {
             List.copyOf(authenticators.values()).reversed().forEach(each -> OutputConfig.requireFirst(route, each));
         }
         List<AclCondition> guard = new ArrayList<>(captures.conjuncts());
         guard.addAll(facts.guard());
-        return new PlannedRoute(name, guard.stream().distinct().toList(), route);
+        return new PlannedRoute(name, guard.stream().distinct().toList(), route, headers);
     }
 }

@@ -1,5 +1,6 @@
 package io.headgate.importer.haproxy;
 
+import io.headgate.importer.haproxy.AclCondition.Subject;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
 import java.util.List;
@@ -87,17 +88,41 @@ record RewriteActions(HaproxyDirective action, SampleExpressions samples) {
                         || !replacement.matches(".*\\\\[1-9]"))) {
             return unsupported("Headgate's expressions match the path without the query. Use rewrite.query.");
         }
+        FetchedSample path = samples.branch().path();
+        if (path instanceof FetchedSample.Rewritten(var _, var origin)) {
+            if (origin.excludes(search, ignoreCase)) {
+                return Optional.of(new RuleEffect(AclCondition.never(), _ -> {}, /* fallback= */ null));
+            }
+            Optional<String> combined = origin.search(search)
+                    .filter(_ -> !replacement.contains("%") && !samples.branch().usesGroups());
+            if (combined.isPresent()) {
+                return replace(FetchedSample.part(Subject.PATH, ""), combined.get(), replacement, ignoreCase);
+            }
+            path = new FetchedSample.Text(path.template().orElseThrow());
+        }
+        return replace(path, search, replacement, ignoreCase);
+    }
+
+    private Optional<RuleEffect> replace(FetchedSample path, String search, String replacement, boolean ignoreCase) {
         var comparison =
                 new AclComparison("reg", ignoreCase, List.of(search), /* mustBeExact= */ () -> false, action.entry());
-        AclCondition matches = comparison.of(samples.branch().path());
+        AclCondition matches = comparison.of(path);
         if (matches.equals(AclCondition.always())) {
             return unsupported("Headgate rewrites a path once. Combine this rule with the earlier one.");
         }
         int groups =
                 WholeRegex.ofSearch(search, ignoreCase).map(WholeRegex::groups).orElse(0);
+        Optional<String> removed = PathOrigin.removedBy(search).map(start -> ignoreCase ? "(?i:" + start + ")" : start);
+        ValueTemplate rest = removed.isPresent() ? ValueTemplate.variable(String.valueOf(groups)) : ValueTemplate.EMPTY;
         return withCaptures(replacement, groups)
                 .flatMap(this::asPath)
-                .map(path -> new RuleEffect(matches, taken -> taken.setPath(path, matches), /* fallback= */ null));
+                .map(newPath -> new RuleEffect(
+                        matches,
+                        taken -> {
+                            taken.setPath(newPath, matches);
+                            taken.setRest(rest, removed.orElse(""));
+                        },
+                        /* fallback= */ null));
     }
 
     private Optional<ValueTemplate> withCaptures(String replacement, int groups) {

@@ -1,6 +1,10 @@
 package io.headgate.importer.haproxy;
 
+import io.headgate.importer.haproxy.AclCondition.Negation;
+import io.headgate.importer.haproxy.AclCondition.Subject;
 import io.headgate.importer.haproxy.AclCondition.Undecidable;
+import io.headgate.importer.haproxy.AclCondition.ValueTest;
+import io.headgate.importer.output.OutputMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +45,7 @@ final class RoutePlanner {
                     start.frontend().header().entry(),
                     "Its conditional rules combine to more than " + planner.maxRoutes
                             + " routes. Move rules into the backends that need them.");
-            return List.of(start.finish());
+            return List.of(start.finish(file.maps()));
         }
         return planner.routes;
     }
@@ -51,7 +55,7 @@ final class RoutePlanner {
         for (var next = branch.nextRule(); next.isPresent() && !isTooLarge; next = branch.nextRule()) {
             step(next.get(), branch);
         }
-        PlannedRoute route = branch.finish();
+        PlannedRoute route = branch.finish(file.maps());
         while (!routes.isEmpty() && routes.getLast().isCoveredBy(route)) {
             routes.removeLast();
         }
@@ -59,20 +63,30 @@ final class RoutePlanner {
     }
 
     private void step(ProxyRule rule, RequestBranch branch) {
+        if (decideEditsBefore(rule, branch)) {
+            return;
+        }
         Optional<RuleEffect> found = actions.effect(rule, branch);
         if (found.isEmpty()) {
             rule.editedParts().ifPresent(branch::obscure);
             return;
         }
         RuleEffect effect = found.get();
-        AclCondition condition = branch.facts()
+        AclCondition written = branch.facts()
                 .simplify(AclCondition.allOf(List.of(AclReader.read(file, branch, rule), effect.requires())));
+        if (effect.onlyEditsHeaders() && written.leaves().allMatch(ValueTest.class::isInstance)) {
+            editHeaders(rule, effect, written, branch);
+            return;
+        }
+        AclCondition condition = withoutRates(rule, written, branch).mapLeaves(RoutePlanner::forRouting);
         if (rule.line().entry().isUntranslated() || condition.leaves().anyMatch(Undecidable.class::isInstance)) {
             rule.editedParts().ifPresent(branch::obscure);
         }
         boolean tookAll = fork(branch, condition.certainly(), taken -> {
             rule.line().entry().translated();
-            taken.route().source(rule.line().entry());
+            if (!rule.action().word(0).matches(ProxyRule.FORWARD + "|set-var.*|track-sc.")) {
+                taken.route().source(rule.line().entry());
+            }
             effect.action().accept(taken);
         });
         Optional<String> reason = condition
@@ -86,6 +100,84 @@ final class RoutePlanner {
                 fork(branch, condition.possibly(), taken -> fallback.accept(taken, reason.get()));
             }
         }
+    }
+
+    /**
+     * Splits a branch by the condition of an earlier edit whose header a rule reads. Returns whether it did, and has put
+     * the rule back.
+     */
+    private boolean decideEditsBefore(ProxyRule rule, RequestBranch branch) {
+        HeaderRuleEdits edits = branch.requestHeaders();
+        Optional<AclCondition> open =
+                edits.hasConditions() ? edits.openCondition(rule.headersRead(), branch.facts()) : Optional.empty();
+        open.ifPresent(condition -> {
+            branch.insertRules(List.of(rule));
+            fork(branch, condition, _ -> {});
+        });
+        return open.isPresent();
+    }
+
+    private static void editHeaders(ProxyRule rule, RuleEffect effect, AclCondition condition, RequestBranch branch) {
+        if (rule.line().entry().isUntranslated()) {
+            rule.editedParts().ifPresent(branch::obscure);
+        }
+        if (!condition.equals(AclCondition.never())) {
+            rule.line().entry().translated();
+            (rule.isForResponse() ? branch.responseHeaders() : branch.requestHeaders())
+                    .under(condition, () -> effect.action().accept(branch));
+        }
+    }
+
+    /** Gives limits to the requests that a rule rejects above a rate, and returns the rest of its condition. */
+    private AclCondition withoutRates(ProxyRule rule, AclCondition condition, RequestBranch branch) {
+        if (!rule.rejects() || branch.isTcp()) {
+            return condition;
+        }
+        List<AclCondition> others = new ArrayList<>();
+        for (AclCondition alternative : condition.alternatives()) {
+            List<AclCondition> scope = new ArrayList<>(alternative.conjuncts());
+            Optional<AclCondition> rate = scope.stream()
+                    .filter(AclCondition.RateExceeded.class::isInstance)
+                    .findFirst();
+            rate.ifPresent(scope::remove);
+            if (rate.orElse(null) instanceof AclCondition.RateExceeded(var table, var limit)
+                    && AclCondition.allOf(scope).leaves().allMatch(ValueTest.class::isInstance)) {
+                OutputMap settings = limit.copy();
+                scope.removeIf(each -> exempt(each, settings));
+                String name = actions.limit(rule, table, settings);
+                if (!branch.hasLimit(name)) {
+                    fork(branch, AclCondition.allOf(scope), taken -> {
+                        taken.addLimit(name);
+                        if (!taken.equals(branch)) {
+                            // A new branch has yet to meet the other alternatives.
+                            taken.insertRules(List.of(rule));
+                        }
+                    });
+                }
+            } else {
+                others.add(alternative);
+            }
+        }
+        return AclCondition.anyOf(others);
+    }
+
+    /** Moves a condition that only excludes some clients into a limit, and returns whether it was one. */
+    private static boolean exempt(AclCondition condition, OutputMap limit) {
+        if (condition instanceof Negation(ValueTest clients) && clients.subject() == Subject.CLIENT) {
+            clients.patterns().forEach(network -> limit.add("exempt", network.text()));
+            return true;
+        }
+        return false;
+    }
+
+    /** Replaces a test that only a limit or an edit of headers can make. */
+    private static AclCondition forRouting(AclCondition leaf) {
+        if (leaf instanceof AclCondition.RateExceeded) {
+            return new Undecidable("Headgate uses a rate only to reject the requests above it.");
+        }
+        return leaf instanceof ValueTest test && test.readsResponse()
+                ? new Undecidable("Only edits of headers can depend on the response.")
+                : leaf;
     }
 
     /** Applies an action to the requests that meet a condition, and returns whether that is all that remain. */

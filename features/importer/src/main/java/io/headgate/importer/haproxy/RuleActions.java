@@ -2,8 +2,11 @@ package io.headgate.importer.haproxy;
 
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
+import io.headgate.importer.output.Units;
 import io.headgate.importer.source.Ledger;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -11,18 +14,18 @@ import java.util.regex.Pattern;
 
 /** Gives each action of a rule its effect. Used for one import. */
 final class RuleActions {
-    static final String STATS_ROUTE = "stats";
-    static final String STATS_ADVICE =
-            "Headgate has no statistics page. Use headgate status, or the admin listener's /metrics.";
 
     private static final Pattern SET_VARIABLE = Pattern.compile("(set-var|set-var-fmt|unset-var)\\(([^,)]+)(,.*)?\\)");
 
     /** A new path such as {@code /v1%[path,regsub(^/api,)]}, which takes two steps. */
     private static final Pattern PREFIXED_SUBSTITUTION = Pattern.compile("(/[^%?]*)(%\\[path,regsub\\(.*\\)])");
 
-    /** Actions that only feed logs and stick tables, or tune HAProxy. A rule that reads their result is reported. */
-    private static final Pattern BOOKKEEPING = Pattern.compile("capture|set-log-level|track-sc\\d|sc-.*|set-nice"
-            + "|set-priority-.*|wait-for-(body|handshake)|disable-l7-retry|strict-mode");
+    /** Actions that only feed logs and stick tables. A rule that reads their result is reported. */
+    private static final Pattern BOOKKEEPING =
+            Pattern.compile("capture|track-sc\\d|sc-.*|wait-for-handshake|strict-mode");
+
+    /** Actions that change when HAProxy serves or retries a request. */
+    private static final Pattern SCHEDULING = Pattern.compile("set-nice|set-priority-.*|disable-l7-retry");
 
     /** Actions that Headgate lacks and that cannot keep a request from a backend. */
     private static final Pattern HARMLESS = Pattern.compile("cache-(use|store)|early-hint|normalize-uri|set-(method"
@@ -35,6 +38,7 @@ final class RuleActions {
     private final OutputConfig output;
     private final LocalReplies replies;
     private final BackendForwarding forwarding;
+    private final Map<List<Object>, String> limits = new HashMap<>();
 
     RuleActions(HaproxyFile file, OutputConfig output, LocalReplies replies, BackendForwarding forwarding) {
         this.file = file;
@@ -48,8 +52,30 @@ final class RuleActions {
         String name = rule.action().word(0);
         Ledger.Entry entry = rule.line().entry();
         var samples = new SampleExpressions(file, branch, rule.line());
+        if (file.tracks(name)) {
+            FetchedSample key = samples.sample(rule.action().word(1));
+            return Optional.of(new RuleEffect(
+                    AclCondition.always(),
+                    taken -> StickCounters.track(rule, key, taken),
+                    (taken, reason) -> StickCounters.track(rule, new FetchedSample.Unavailable(reason), taken)));
+        }
+        if (name.equals("set-timeout")
+                && !rule.isForResponse()
+                && String.join(" ", rule.action().wordsFrom(1)).matches("(server|tunnel) [0-9]\\w*")) {
+            FetchedSample time = FetchedSample.constant(
+                    Units.timeout(rule.action().time(rule.action().word(2))));
+            return Optional.of(RuleEffect.harmless(
+                    taken -> taken.setVariable("timeout " + rule.action().word(1), time)));
+        }
+        if (rule.action().is("set-log-level silent")) {
+            return Optional.of(RuleEffect.harmless(taken -> taken.logTo("off")));
+        }
+        if (name.equals("set-log-level") || SCHEDULING.matcher(name).matches()) {
+            entry.differs("These requests are queued, retried and logged like all others.");
+            return Optional.empty();
+        }
         if (BOOKKEEPING.matcher(name).matches()) {
-            entry.unnecessary("It only affects HAProxy's logs, counters or scheduling.");
+            entry.unnecessary("Nothing in the output depends on it.");
             return Optional.empty();
         }
         if (HARMLESS.matcher(name).matches()
@@ -78,11 +104,22 @@ final class RuleActions {
                 yield Optional.of(assignment("src", SampleExpressions.unavailable("src after set-src")));
             }
             case "auth" -> Optional.of(RuleEffect.restricting(rule, authentication(rule, branch)));
+            case "wait-for-body" ->
+                Optional.of(RuleEffect.harmless(taken -> BackendForwarding.buffer(rule.line(), taken)))
+                        .filter(_ -> !rule.isForResponse());
             case "allow", "accept" -> exemption(rule, branch.restOfRuleSet(rule));
             case "use-server", ProxyRule.FORWARD ->
                 Optional.of(RuleEffect.harmless(taken -> forwarding.forward(taken, rule)));
             default -> Optional.of(RuleEffect.restricting(rule, taken -> end(rule, taken)));
         };
+    }
+
+    /** Returns the name of the limit that stands for a rule which rejects requests above a rate. */
+    String limit(ProxyRule rule, String table, OutputMap settings) {
+        rule.line()
+                .entry()
+                .differs("A token bucket counts the requests that meet the other conditions, and rejects with 429.");
+        return limits.computeIfAbsent(List.of(table, settings), _ -> output.addLimit(table, settings));
     }
 
     private Consumer<RequestBranch> authentication(ProxyRule rule, RequestBranch branch) {
@@ -147,10 +184,13 @@ final class RuleActions {
                 entry.differs("Headgate responds without the delay.");
                 replies.reply(branch, action, 500);
             }
+            case "stats" -> branch.continueWith(new StatisticsPage(file, rule.section()).rules(rule.line()));
+            case StatisticsPage.AUTHENTICATE -> new StatisticsPage(file, rule.section()).authenticate(branch, output);
+            case StatisticsPage.SEND -> new StatisticsPage(file, rule.section()).send(branch, rule.line());
             default -> {
-                if (action.is("stats") || action.is("use-service prometheus-exporter")) {
-                    entry.unsupported(STATS_ADVICE);
-                    branch.decide(STATS_ROUTE, OutputMap.of("respond", OutputMap.of("status", 404)));
+                if (action.is("use-service prometheus-exporter")) {
+                    entry.differs("The metrics have Headgate's names, so adapt your dashboards and alerts.");
+                    branch.decide("metrics", OutputMap.of("stats", "prometheus"), LocalReplies.AFTER_RESPONSE);
                 } else {
                     branch.deny(
                             entry, "Headgate has no equivalent of " + action.word(0) + ", which may reject requests.");

@@ -11,11 +11,24 @@ import org.jspecify.annotations.Nullable;
  * @param action applies to the requests that meet the conditions
  * @param fallback applies to the requests for which the conditions are undecidable, and receives the reason; null if
  *     the rule can be skipped for them
+ * @param onlyEditsHeaders whether the action can keep its condition, in place of getting a route of its own
  */
 record RuleEffect(
         AclCondition requires,
         Consumer<RequestBranch> action,
-        @Nullable BiConsumer<RequestBranch, String> fallback) {
+        @Nullable BiConsumer<RequestBranch, String> fallback,
+        boolean onlyEditsHeaders) {
+    RuleEffect(
+            AclCondition requires,
+            Consumer<RequestBranch> action,
+            @Nullable BiConsumer<RequestBranch, String> fallback) {
+        this(requires, action, fallback, /* onlyEditsHeaders= */ false);
+    }
+
+    /** Returns this effect, for an action that can become an entry of {@code headers.rules}. */
+    RuleEffect asHeaderEdit() {
+        return new RuleEffect(requires, action, fallback, /* onlyEditsHeaders= */ true);
+    }
 
     /** Returns the effect of an action that does not restrict access. */
     static RuleEffect harmless(Consumer<RequestBranch> action) {

@@ -2,6 +2,7 @@ package io.headgate.importer.haproxy;
 
 import io.headgate.importer.haproxy.AclCondition.Subject;
 import io.headgate.importer.output.ValueTemplate;
+import io.headgate.importer.output.WholeRegex;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** Evaluates the sample expressions and log formats in one rule, for the requests on one branch. */
 record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirective line) {
@@ -19,6 +21,10 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
     private static final Pattern FORMAT_ITEM = Pattern.compile("%%|%(?:\\{[^}]*})?(?:\\[(.*?)]|([a-zA-Z]+))");
     private static final Pattern REMOVES_PORT =
             Pattern.compile("host_only|(field|word)\\(1,['\"]?:['\"]?\\)|regsub\\(:(\\[0-9]|\\\\d|\\.)[+*]\\$?,,?\\)");
+
+    /** A {@code regsub} whose replacement is plain text, and that replaces one match. */
+    private static final Pattern SUBSTITUTION =
+            Pattern.compile("regsub\\((?:\"([^\"]*)\"|'([^']*)'|([^,]*)),[\"']?([^,\"'\\\\]*)[\"']?(?:,(i?))?\\)");
 
     /** The variables of log formats, as sample expressions. */
     private static final Map<String, String> FORMAT_VARIABLES = Map.ofEntries(
@@ -33,6 +39,8 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
             Map.entry("HP", "path"),
             Map.entry("HPO", "path"),
             Map.entry("HU", "url"),
+            Map.entry("Ts", "date"),
+            Map.entry("ms", "date-ms"),
             Map.entry("ID", "unique-id"));
 
     /** Returns the value of a log format such as {@code https://%[hdr(host)]}, if Headgate can produce it. */
@@ -42,11 +50,12 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
 
     /** Returns the value of a header, which unlike a condition or a path may name the authenticated user. */
     Optional<ValueTemplate> headerValue(String format) {
-        return format(
-                format,
-                expression -> expression.equals("http_auth_user") && branch.hasUser()
-                        ? FetchedSample.variable(USER)
-                        : sample(expression));
+        return format(format, expression -> switch (expression) {
+            case "http_auth_user" -> branch.hasUser() ? FetchedSample.variable(USER) : sample(expression);
+            // Unlike a constant, the variable lets listeners share their routes.
+            case "dst_port" -> branch.bind().port() == 0 ? sample(expression) : FetchedSample.variable("port");
+            default -> sample(expression);
+        });
     }
 
     private Optional<ValueTemplate> format(String format, Function<String, FetchedSample> samples) {
@@ -81,16 +90,84 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
             if (!call.region(call.end(), expression.length()).lookingAt()) {
                 return unavailable(expression);
             }
-            sample = convert(sample, call.group().replaceFirst(",$", ""));
+            String converter = call.group().replaceFirst(",$", "");
+            Matcher map = SampleMaps.CONVERTER.matcher(converter);
+            Matcher rate = StickCounters.FETCH.matcher(call.group(1));
+            Matcher substitution = SUBSTITUTION.matcher(converter);
+            if (map.matches()) {
+                sample = lookUp(sample, map);
+            } else if (substitution.matches()
+                    && !REMOVES_PORT.matcher(converter).matches()
+                    && !branch.isTcp()
+                    && !(sample instanceof FetchedSample.Absent)) {
+                sample = substitute(sample, substitution);
+            } else if (rate.matches() && sample.equals(FetchedSample.part(Subject.CLIENT, ""))) {
+                sample = new StickCounters(file, branch).fetch(rate, Objects.requireNonNullElse(call.group(2), ""));
+            } else {
+                sample = convert(sample, converter);
+            }
         }
         return sample;
     }
 
+    private FetchedSample substitute(FetchedSample sample, MatchResult call) {
+        String search = IntStream.rangeClosed(1, 3)
+                .mapToObj(call::group)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElseThrow();
+        boolean isAnchored = search.startsWith("^") && !search.contains("|");
+        Optional<WholeRegex> regex = WholeRegex.ofSearch(
+                (isAnchored ? search : "^(.*?)(?:" + search + ")") + "(.*)$", "i".equals(call.group(5)));
+        Optional<ValueTemplate> text =
+                sample.template().filter(value -> !value.toString().matches("(?s).*\\$\\{[1-9]}.*"));
+        if (text.isEmpty()
+                || regex.isEmpty()
+                || regex.get().groups() > 9
+                || sample instanceof FetchedSample.Approximate) {
+            return unavailable("the converter " + call.group());
+        }
+        ValueTemplate result = (isAnchored ? ValueTemplate.EMPTY : ValueTemplate.variable("1"))
+                .plus(call.group(4))
+                .plus(ValueTemplate.variable(String.valueOf(regex.get().groups())));
+        String name = text.get().equals(ValueTemplate.variable("authority")) ? SampleMaps.REPLACED_HOST : "replaced";
+        return new FetchedSample.Text(
+                file.maps().replaced(name, text.get(), regex.get().regex(), result));
+    }
+
+    private FetchedSample lookUp(FetchedSample key, MatchResult map) {
+        if (branch.isTcp()) {
+            return unavailable(map.group() + " for a TCP connection");
+        }
+        return switch (key) {
+            case FetchedSample.Absent _ -> key;
+            case FetchedSample.Approximate(var standIn, var reason) ->
+                new FetchedSample.Approximate(lookUp(standIn, map), reason);
+            default -> file.maps().lookUp(key, map, file, line);
+        };
+    }
+
+    /** Evaluates the fetches that read the response, in a rule for responses. */
+    private FetchedSample responseFetch(String name, String argument) {
+        String header = argument.toLowerCase(Locale.ROOT);
+        if (name.equals("status")) {
+            return FetchedSample.part(Subject.VARIABLE, name);
+        }
+        return name.endsWith("hdr") && header.matches("[\\w-]+") && !branch.isObscured("response " + header)
+                ? branch.responseHeaders()
+                        .edited(header)
+                        .orElse(FetchedSample.part(Subject.VARIABLE, "response-header." + header))
+                : unavailable(name + " of a response");
+    }
+
     private FetchedSample fetch(String name, String argument) {
         String bare = name.replaceFirst("^req[._]", "");
-        if (branch.hasOutcome() && name.matches("f?hdr(_cnt)?|cook|path|url")) {
-            // These read the response in a rule for responses.
-            return unavailable(name + " of a response");
+        if (branch.hasOutcome() && name.matches("status|(res\\.|s)?f?hdr(_cnt)?|cook|path|url")) {
+            return responseFetch(name, argument);
+        }
+        Matcher rate = StickCounters.FETCH.matcher(name);
+        if (rate.matches()) {
+            return new StickCounters(file, branch).fetch(rate, argument);
         }
         if (partsRead(name, argument).stream().anyMatch(branch::isObscured)) {
             return unavailable(name + " after an edit that is not translated");
@@ -110,6 +187,16 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
             case "cook", "cookie" -> named(Subject.COOKIE, name, argument);
             case "src" -> branch.variable("src").orElse(FetchedSample.part(Subject.CLIENT, ""));
             case "capture.req.hdr" -> captured(argument);
+            case "date" ->
+                argument.isEmpty()
+                        ? new FetchedSample.Text(file.maps().group("seconds", "time", "([0-9]+).*"))
+                        : unavailable(name);
+            case "date-ms" -> new FetchedSample.Text(file.maps().group("milliseconds", "time", ".*\\.([0-9]+)"));
+            case "hdr_val" ->
+                header("hdr", argument) instanceof FetchedSample.Part part
+                                && part.name().equals("content-length")
+                        ? new FetchedSample.Length()
+                        : unavailable(name);
             case "src_port" -> FetchedSample.variable("client-port");
             case "unique-id", "uuid" -> FetchedSample.variable("request-id");
             case "var" ->
@@ -130,7 +217,8 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
             case "base" -> List.of("path", "header host");
             case "url_param", "urlp" -> List.of("query");
             case "cook", "cookie" -> List.of("header cookie");
-            case "hdr", "fhdr", "hdr_cnt", "fhdr_cnt" -> List.of("header " + argument.toLowerCase(Locale.ROOT));
+            case "hdr", "fhdr", "hdr_cnt", "fhdr_cnt", "hdr_val" ->
+                List.of("header " + argument.toLowerCase(Locale.ROOT));
             default -> List.of();
         };
     }
@@ -181,12 +269,20 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
             // A connection without a server name may or may not be TLS.
             case "ssl_hello_type" ->
                 branch.variable(RequestBranch.SERVER_NAME)
-                                .filter(sni -> !(sni instanceof FetchedSample.Absent))
+                                .filter(sni -> !bind.isTls() && !(sni instanceof FetchedSample.Absent))
                                 .isPresent()
                         ? FetchedSample.constant(1)
                         : unavailable(name);
-            case "ssl_sni" -> branch.variable(RequestBranch.SERVER_NAME).orElse(unavailable(name));
+            case "ssl_sni" ->
+                branch.isTcp() && bind.isTls()
+                        ? new FetchedSample.Absent()
+                        : branch.variable(RequestBranch.SERVER_NAME).orElse(unavailable(name));
             case "ssl_fc_sni" -> {
+                if (branch.isTcp()) {
+                    yield branch.variable(RequestBranch.SERVER_NAME)
+                            .filter(_ -> bind.isTls())
+                            .orElse(new FetchedSample.Absent());
+                }
                 line.entry().differs("Headgate uses the Host header in place of the TLS server name.");
                 yield bind.isTls()
                         ? approximate(FetchedSample.part(Subject.HOST, ""), name)
@@ -276,8 +372,13 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
                 .filter(each -> each.is("capture request") || each.wordsFrom(1).contains("capture"))
                 .skip(line.number(slot))
                 .findFirst()
-                .filter(each -> each.is("capture request header"))
-                .map(each -> FetchedSample.part(Subject.HEADER, each.word(3).toLowerCase(Locale.ROOT)))
+                .map(each -> each.is("capture request header")
+                        ? each.word(3)
+                        : each.is("http-request capture") && each.words().size() == 5
+                                ? each.word(2).replaceFirst("^(?:req\\.)?f?hdr\\((.*)\\)$|.*", "$1")
+                                : "")
+                .filter(header -> header.matches("[\\w-]+"))
+                .map(header -> FetchedSample.part(Subject.HEADER, header.toLowerCase(Locale.ROOT)))
                 .orElse(unavailable("capture.req.hdr(" + slot + ")"));
     }
 

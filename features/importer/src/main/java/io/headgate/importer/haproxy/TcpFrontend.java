@@ -4,6 +4,7 @@ import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.source.Ledger;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -27,33 +28,50 @@ record TcpFrontend(HaproxyFile file, RuleActions actions, RequestBranch start) {
         if (confinement.isPresent()) {
             return closed(start.bind().line().entry()::denied, confinement.get());
         }
-        if (start.bind().isTls()) {
-            return closed(start.bind().line().entry()::unsupported, "A tcp listener cannot terminate TLS.");
+        BindCertificates certificates = start.certificates();
+        Optional<String> obstacle = certificates
+                .obstacle()
+                .or(() -> Optional.of("A tcp listener verifies all clients alike.")
+                        .filter(_ -> !certificates.exceptions().isEmpty()));
+        if (obstacle.isPresent()) {
+            return closed(start.bind().line().entry()::denied, obstacle.get());
         }
         ServerNameRules rules = ServerNameRules.of(file, actions, start, backends());
         Set<String> names = rules.names();
         if (!names.stream().allMatch(NAME.asMatchPredicate())) {
             return closed(header::denied, "A tcp listener matches only whole server names and their subdomains.");
         }
-        List<PlannedRoute> otherwise = plan(new FetchedSample.Absent(), rules.forName(""));
-        Optional<String> defaultPool = pool(otherwise);
+        Optional<TcpAccess.Outcome> otherwise = plan(new FetchedSample.Absent(), rules.forName(""));
+        Optional<String> defaultPool = otherwise.flatMap(TcpAccess.Outcome::pool);
+        Set<OutputMap> accesses = new HashSet<>();
+        defaultPool.ifPresent(_ -> accesses.add(otherwise.orElseThrow().access()));
         var byName = new OutputMap();
-        boolean isExpressible = otherwise.size() == 1;
+        boolean isExpressible = otherwise.isPresent();
         for (String name : names) {
             // A wildcard stands for a subdomain that no other pattern names.
-            List<PlannedRoute> routes = plan(FetchedSample.constant(name), rules.forName(name));
-            pool(routes).ifPresent(pool -> byName.put(name, pool));
-            isExpressible &= routes.size() == 1
-                    && (pool(routes).isPresent()
+            Optional<TcpAccess.Outcome> outcome = plan(FetchedSample.constant(name), rules.forName(name));
+            Optional<String> pool = outcome.flatMap(TcpAccess.Outcome::pool);
+            if (pool.isPresent()) {
+                byName.put(name, pool.get());
+                accesses.add(outcome.get().access());
+            }
+            isExpressible &= outcome.isPresent()
+                    && (pool.isPresent()
                             || (defaultPool.isEmpty() && names.stream().noneMatch(other -> covers(other, name))));
         }
-        if (!isExpressible) {
-            return closed(header::denied, "A tcp listener cannot reject or route by client. Use a firewall.");
+        if (!isExpressible || accesses.size() > 1) {
+            return closed(
+                    header::denied,
+                    "A tcp listener selects a pool only by server name, and has one list of clients for all names.");
         }
         if (defaultPool.isEmpty() && byName.isEmpty()) {
             return closed(header::differs, "No connection reaches a server.");
         }
         listener.put("protocol", "tcp");
+        if (start.bind().isTls()) {
+            new BindTls(file, start.bind()).addTo(listener, certificates, /* isTcp= */ true);
+        }
+        accesses.forEach(listener.map("access")::putAll);
         defaultPool.ifPresent(pool -> listener.put("pool", pool));
         listener.map("sni").putAll(byName);
         idleTimeout(listener);
@@ -64,22 +82,21 @@ record TcpFrontend(HaproxyFile file, RuleActions actions, RequestBranch start) {
         return wildcard.startsWith("*") && !wildcard.equals(name) && name.endsWith(wildcard.substring(1));
     }
 
-    private List<PlannedRoute> plan(FetchedSample serverName, List<ProxyRule> rules) {
+    private Optional<TcpAccess.Outcome> plan(FetchedSample serverName, List<ProxyRule> rules) {
         RequestBranch branch = start.copy();
         branch.continueWith(rules);
         branch.setVariable(RequestBranch.SERVER_NAME, serverName);
-        return RoutePlanner.plan(file, actions, branch);
-    }
-
-    private static Optional<String> pool(List<PlannedRoute> routes) {
-        return Optional.ofNullable(routes.getFirst().settings().get("pool")).map(String::valueOf);
+        return TcpAccess.of(RoutePlanner.plan(file, actions, branch));
     }
 
     private static List<PlannedRoute> closed(Consumer<String> verdict, String reason) {
         String message = reason + " The listener closes all connections.";
         verdict.accept(message);
-        return List.of(
-                new PlannedRoute("closed", List.of(), OutputMap.of("drop", true).comment(message)));
+        return List.of(new PlannedRoute(
+                "closed",
+                List.of(),
+                OutputMap.of("drop", true).put("access-log", "off").comment(message),
+                List.of()));
     }
 
     private List<HaproxySection> backends() {

@@ -8,11 +8,14 @@
  * <h2>Design notes</h2>
  *
  * <p>HAProxy runs a request through a program: a list of rules, each with a condition, that edit the request, end it,
- * or jump to a backend with further rules. Headgate chooses one route, whose settings are unconditional. {@link
+ * or jump to a backend with further rules. Headgate chooses one route, with one action and one rewrite. {@link
  * RoutePlanner} bridges the two by symbolic execution. It runs the program on an unknown request, forks at each
  * condition that it cannot decide, and emits a route for each path through the program. The branch in which a condition
  * holds is emitted first, so under {@code route-order: file} the other branch needs no negation. Translating rules one
  * by one was rejected: it cannot express a header that is set under one condition and a backend chosen under another.
+ *
+ * <p>An edit of a header keeps its condition instead, and becomes an entry of {@code headers.rules}. The run forks at
+ * that condition only if a later rule reads the header.
  *
  * <p>All routes belong to the host {@code *}, and test the {@code Host} header as HAProxy does. Headgate's own hosts
  * ignore the port and take precedence over paths, and either would change which backend gets a request.

@@ -155,12 +155,12 @@ final class CaddyImporterTest {
     }
 
     @Test
-    void thePeerCannotBeMatchedBehindTrustedProxies() throws IOException {
+    void thePeerAndTheClientDifferBehindTrustedProxies() throws IOException {
         String caddyfile =
                 "{; servers {; trusted_proxies static 10.0.0.1; }; }; :80; @out not %s 10.0.0.0/8; abort @out";
 
-        assertThat(translate(caddyfile.formatted("remote_ip")).result().isSuccess())
-                .isFalse();
+        assertThat(translate(caddyfile.formatted("remote_ip")).output())
+                .contains("key: ${peer}, match: network, entries: { 10.0.0.0/8: 1 }", "drop: true");
         assertThat(translate(caddyfile.formatted("client_ip")).output())
                 .contains("trusted-proxies: [10.0.0.1/32]", "client: [10.0.0.0/8]", "drop: true");
     }
@@ -181,7 +181,7 @@ final class CaddyImporterTest {
 
     @Test
     void aRepeatedHeaderDoesNotEscapeARejection() throws IOException {
-        Imported imported = site("@a header X a; @b header X b; header @a Y 1; abort @b; respond ok");
+        Imported imported = site("@a header X a; @b header X b; encode @a gzip; abort @b; respond ok");
 
         assertThat(imported.output()).contains("{ headers: { x: a }, all: [{ headers: { x: b } }] }, drop: true");
     }
@@ -236,12 +236,12 @@ final class CaddyImporterTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "reverse_proxy {$UPSTREAMS} | policy: random, endpoints: [a:1, b:2]",
+                "reverse_proxy {$UPSTREAMS} | ejection: off, endpoints: [a:1, b:2]",
                 "reverse_proxy {$UNSET:c:3} | endpoints: [c:3]",
                 "respond {env.NAME} | body: blue",
                 "respond \"a # b\" 201 # c | status: 201, body: a # b",
                 "reverse_proxy :9000-9001 | endpoints: [localhost:9000, localhost:9001]",
-                "reverse_proxy unix+h2c//run/a.sock | protocol: http2, endpoints: [unix:/run/a.sock]",
+                "reverse_proxy unix+h2c//run/a.sock | endpoints: [unix:/run/a.sock]",
                 "reverse_proxy https://a.test | host: a.test:443",
                 "reverse_proxy a:1 | [{ status: [503], internal-redirect: { route: status-502 }, as: 502 }]",
                 "reverse_proxy a:1 b:1 {; lb_policy first; } | { address: b:1, backup: 1 }",
@@ -255,13 +255,13 @@ final class CaddyImporterTest {
                 "root /a; try_files {path} /; file_server | ${path} }], fallback: { route: files }",
                 "@a remote_ip 192.168.77.1/20; abort @a | client: [192.168.64.0/20]",
                 "respond OK 204 | respond: { status: 204 }",
-                "@a expression {host} == 'a.test'; abort @a | a.test: { listeners: [http-8080], routes: [{ drop: true",
-                "reverse_proxy a:1 {; header_down Location http://a/ /; } | locations: [{ from: http://a/, to: / }]",
+                "@a expression {host} == 'a.test'; abort @a | a.test: { routes: [{ drop: true",
+                "reverse_proxy a:1 {; header_down Location http://a/ /; } | replace: [{ name: location, regex: http://a/, with: / }]",
                 "file_server {; hide index.html; } | index: [index.txt]",
                 "@q query a=1; abort @q | query: { a: { exact: 1, occurrence: any } }",
                 "root /a; @f file /.closed; error @f 503 | try: [/.closed], hidden: true, found: { route: status-503 }",
                 "@a vars {cookie.a} x; abort @a | text: { template: ${cookie.a}, regex: x }",
-                "reverse_proxy a:1 {; header_down Location ^http://(.*)$ https://$1; } | from: http://, to: https://",
+                "reverse_proxy a:1 {; header_down Location ^http://(.*)$ https://$1; } | with: { template: https://${1} }",
                 "vars h {host}; @a expression {vars.h} == 'a'; abort @a | headers: { host: { regex: (?i)(?:a)",
                 "root /a; route {; file_server {; pass_thru; }; respond 410; } | no-index: { route: status-410 }",
                 "handle_path /a.txt {; root * /b/a.txt; file_server; } | path: /a.txt",
@@ -271,6 +271,16 @@ final class CaddyImporterTest {
                 "reverse_proxy a:1 {; trusted_proxies 10.0.0.1; } | trusted-proxies: [10.0.0.1/32]",
                 "rewrite /a /b; reverse_proxy /b app:1 | rewrite: { path: /b }",
                 "file_server | regex: (?is)/caddyfile",
+                "root /a; file_server browse | listing: true",
+                "metrics /metrics | stats: prometheus",
+                "reverse_proxy a:1 {; request_buffers 1MB; } | buffer: { request: true }",
+                "reverse_proxy {; dynamic srv _http._tcp.a.test; } | endpoints: [{ srv: _http._tcp.a.test }]",
+                "root /a; php_fastcgi a:1 {; resolve_root_symlink; env A \"\"; } | keep-empty: [A], resolve-root: true",
+                "log {; output file /a.log; level ERROR; }; respond | path: /a.log, if: { template: ${map.server-error} }",
+                "log; log_skip /up; respond | { regex: (?i)/up } }, access-log: off",
+                "log {; format filter {; request>uri query {; hash code; }; }; } | uri:${path},",
+                "rate_limit {; zone a {; key {remote_host}; events 5; window 1m; }; } | burst: 5, key: [client]",
+                "header ?A b; reverse_proxy a:1 | template: ${response-header.a}, regex: ^$",
                 "rewrite * /index.php{path}; php_fastcgi a:1 | PATH_INFO: { template: ${path} }"
             })
     void translates(String lines, String expected) throws IOException {
@@ -288,7 +298,7 @@ final class CaddyImporterTest {
 
         Imported imported = translate("(proxy) {; reverse_proxy {args[:]} {; {block}; }; }; import sites/*");
 
-        assertThat(imported.output()).contains("aliases: [b.test]", "policy: maglev, endpoints: [x:1, y:1]");
+        assertThat(imported.output()).contains("aliases: [b.test]", "policy: maglev", "endpoints: [x:1, y:1]");
     }
 
     @Test
@@ -323,7 +333,7 @@ final class CaddyImporterTest {
 
     @Test
     void disjointPathsDoNotMultiplyTheRoutes() throws IOException {
-        Imported imported = site(lines(30, "header /p%1$d/* X-Part %1$d") + "; respond");
+        Imported imported = site(lines(30, "request_body /p%1$d/* {; max_size 1%1$d; }") + "; respond");
 
         assertThat(imported.output().split("respond: ", -1)).hasSize(32);
     }
@@ -343,8 +353,38 @@ final class CaddyImporterTest {
     }
 
     @Test
+    void headersWithMatchersBecomeRulesOfOneRoute() throws IOException {
+        Imported imported = site(lines(30, "@m%1$d header X-%1$d a; header @m%1$d Y-%1$d b") + "; respond");
+
+        assertThat(imported.output())
+                .containsOnlyOnce("respond: ")
+                .contains("{ match: { headers: { x-29: a } }, response: { set: { y-29: b } } }");
+    }
+
+    @Test
+    void aLongMapIsLookedUpAtRunTime() throws IOException {
+        Imported imported =
+                site("map {path} {to} {; " + lines(500, "/a%1$d /b%1$d") + "; }; @a not vars {to} \"\"; redir @a {to}");
+
+        assertThat(imported.output()).containsOnlyOnce("redirect: ").contains("/a499: /b499");
+    }
+
+    @Test
+    void linksThatLeaveTheRootAreNamed() throws IOException {
+        Path root = Files.createDirectory(directory.resolve("public"));
+        Files.createSymbolicLink(root.resolve("storage"), Files.createDirectory(directory.resolve("uploads")));
+
+        assertThat(site("root " + root + "; file_server").result().findings())
+                .singleElement()
+                .extracting(Finding::message)
+                .asString()
+                .contains("storage ->");
+    }
+
+    @Test
     void tooManyCombinationsAreRejected() {
-        assertThatThrownBy(() -> site(lines(12, "@m%1$d header X-%1$d a; header @m%1$d Y-%1$d b")))
+        assertThatThrownBy(() -> site(
+                        lines(12, "@m%1$d header X-%1$d a; request_header @m%1$d Y-%1$d b") + "; reverse_proxy a:1"))
                 .isInstanceOf(SourceException.class)
                 .hasMessageContaining("combinations");
     }

@@ -102,15 +102,16 @@ final class HaproxyImporterTest {
                 "http-request redirect location /login unless { var(sess.user) -m found }",
                 "http-request set-var(txn.bad) src_http_err_rate; http-request deny if { var(txn.bad) gt 3 }",
                 "http-request set-src hdr(x-client); http-request deny unless { src 10.0.0.1 }",
-                "http-request set-path /a%[path]; http-request deny if { path_end .php }",
+                "http-request set-path /a%[path]; http-request deny if { path_dir php }",
                 "http-request del-header -user -m end",
                 "http-request del-header x-(a|b) -m reg",
                 "http-request deny if { req.body -m sub Privileged }",
                 "http-request deny if { path_sub /a//b }",
                 "http-request deny unless { dst 10.0.0.0/8 }",
-                "http-request replace-header Host (.*).a \\1; http-request deny if { hdr(host) adm.test }",
+                "http-request replace-header X-A (.*).a \\1; http-request deny if { hdr(x-a) adm.test }",
+                "stick-table type ip store conn_rate(3s); http-request track-sc0 src; block if { sc0_conn_rate gt 9 }",
                 "reqidel ^X-.*",
-                "http-request replace-header Cookie admin=1 admin=0",
+                "http-request replace-value Cookie admin=1 admin=0",
                 "http-request set-header X-A %[ssl_fc_cipher]; http-request deny if { hdr(x-a) guest }",
                 "http-request add-header X-A b if { req.body c }; http-request deny if { hdr(x-a) b }",
                 "http-request normalize-uri path-strip-dot; http-request deny if { path /a }",
@@ -248,13 +249,14 @@ final class HaproxyImporterTest {
         Imported imported = listen("use-server adm if { path_beg /admin }; server adm adm:80 weight 0");
 
         assertThat(imported.output())
-                .containsSubsequence("app-adm: {", "{ address: \"adm:80\" }", "{ address: \"adm:80\", drain: true }");
+                .containsSubsequence("app-adm: {", "[\"adm:80\"", "{ address: \"adm:80\", drain: true }");
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "tcp-request connection reject unless { src 10.0.0.0/8 }",
+                "tcp-request connection reject unless { src -f /missing.lst }",
+                "use-server a if { src 10.0.0.0/8 }",
                 "tcp-request content reject if { req.ssl_sni -i secret.example.com }",
                 "tcp-request content reject unless { req.ssl_sni -m sub shop }",
                 "use_backend other if { req.ssl_hello_type 1 }",
@@ -286,16 +288,146 @@ final class HaproxyImporterTest {
     @Test
     void rulesThatCombineToTooManyRoutesAreReported() throws IOException {
         Imported imported = listen(IntStream.range(0, 40)
-                .mapToObj(i -> "http-request set-header X-%d a if { hdr(h%1$d) -m found }".formatted(i))
+                .mapToObj(i -> "http-request set-query q%d if { hdr(h%1$d) -m found }".formatted(i))
                 .collect(Collectors.joining("; ")));
 
         assertThat(imported.reported(Verdict.DENIED)).containsExactly("listen app");
     }
 
     @Test
+    void conditionalHeadersBecomeRulesOfOneRoute() throws IOException {
+        Imported imported = listen(IntStream.range(0, 40)
+                .mapToObj(i -> "http-request set-header X-%d a if { hdr(h%1$d) -m found }".formatted(i))
+                .collect(Collectors.joining("; ")));
+
+        assertThat(imported.result().findings()).isEmpty();
+        assertThat(imported.output())
+                .containsOnlyOnce("pool: app")
+                .contains("{ match: { headers: { h39: { present: true } } }, request: { set: { x-39: a } } }");
+    }
+
+    @Test
+    void aRateOfAStickTableBecomesALimit() throws IOException {
+        Imported imported = listen(
+                "stick-table type ip size 1m store http_req_rate(10s); http-request track-sc0 src;"
+                        + " http-request deny deny_status 429 if { sc_http_req_rate(0) gt 20 } { path_beg /a } !{ src 10.0.0.1 }");
+
+        assertThat(imported.result().isSuccess()).isTrue();
+        assertThat(imported.output())
+                .containsOnlyOnce("limits: [app]")
+                .contains("rate: \"20/10s\", burst: 20, key: client, exempt: [\"10.0.0.1/32\"]");
+    }
+
+    @Test
+    void theHostHasTheEditsThatAllRoutesShare() throws IOException {
+        Imported imported = listen(
+                "http-response set-header X-A b; http-request deny if METH_PUT; use-server a if METH_POST; use-server b if METH_HEAD; server a a:80; server b b:80");
+
+        assertThat(imported.output())
+                .containsOnlyOnce("x-a: b")
+                .contains("respond: { status: 403 }, headers: { rules: [{ response: { remove: [x-a] } }] }");
+    }
+
+    @Test
+    void aMapThatMakesNoDifferenceIsLeftOut() throws IOException {
+        Files.writeString(directory.resolve("a.map"), "/a b");
+
+        assertThat(listen("use_backend app if { path,map(a.map) -m found }").output())
+                .doesNotContain("maps");
+    }
+
+    @Test
+    void aLongMapGivesOneRouteForEachBackend() throws IOException {
+        Files.write(
+                directory.resolve("hosts.map"),
+                IntStream.range(0, 2_000)
+                        .mapToObj(i -> "h" + i + ".test b" + i % 2)
+                        .toList());
+
+        Imported imported = listen(
+                "use_backend %[req.hdr(host),lower,map(/etc/absent/hosts.map)]; backend b0; server a a:80; backend b1");
+
+        assertThat(imported.output())
+                .containsOnlyOnce("pool: b0")
+                .containsOnlyOnce("pool: b1")
+                .containsOnlyOnce("h1999.test");
+        assertThat(imported.result().yaml()).contains("does not exist, so");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+    stats auth ann:swordfish                                    | stats: html, auth: stats }
+    stats http-request deny unless { src 10.0.0.0/8 }           | status: 403 } }, { name: stats,
+    stats auth a:b; stats http-request allow if { src 10.0.0.1 } | ["10.0.0.1/32"] }, stats: html }
+    stats scope .; stats admin if TRUE                          | stats: html }
+    stats scope other                                           | { starts-with: /s } }, respond: { status: 403 }
+    """)
+    void theStatisticsPageKeepsItsAccessRules(String lines, String expected) throws IOException {
+        Imported imported = listen("stats uri /s; " + lines);
+
+        assertThat(imported.output()).contains(expected, "pool: app");
+        assertThat(imported.reported(Verdict.UNSUPPORTED)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+    tcp-request connection reject unless { src 10.0.0.0/8 }  | access: { allow: ["10.0.0.0/8"] }
+    tcp-request content reject if { src 10.0.0.1 }           | access: { deny: ["10.0.0.1/32"] }
+    tcp-request content reject if { src ::/8 } !{ src ::1 }  | deny: ["::/8"], allow: ["::1/128", all]
+    bind :1 ssl crt /a.pem alpn h2                           | tcp, certificates: [{ cert: /a.pem }], tls: { alpn: [h2] }
+    bind :1 ssl crt /a.pem; use-server a if { ssl_fc_sni b } | sni: { b: db-a }
+    default-server ssl verify none                           | tls: { verify: false }
+    option pgsql-check user ann                              | tcp: postgresql, user: ann
+    option mysql-check                                       | tcp: mysql
+    option redis-check                                       | expect: "+PONG" }]
+    option smtpchk                                           | tcp: [{ expect: "220" }, { send: "HELO localhost
+    option tcp-check; tcp-check send a; tcp-check expect string b | tcp: [{ send: a, expect: b }]
+    balance first; server b b:1                              | ["b:1", { address: "10.0.0.1:5432", backup: 1 }]
+    server-template s 3 _pg._tcp.db.test                     | { srv: _pg._tcp.db.test }
+    """)
+    void settingsOfTcpProxiesAreTranslated(String lines, String expected) throws IOException {
+        Imported imported =
+                translate("listen db\nbind :5432\n" + lines.replace("; ", "\n") + "\nserver a 10.0.0.1:5432 check");
+
+        assertThat(imported.output()).contains(expected).doesNotContain("drop: true");
+        assertThat(imported.reported(Verdict.UNSUPPORTED)).isEmpty();
+    }
+
+    @Test
+    void aFrontendMayHaveItsAddressInItsHeaderAndItsCertificateInAStore() throws IOException {
+        Imported imported = translate("""
+    crt-store web
+        crt-base /certs
+        load crt a.crt key /keys/a.key alias a
+    frontend main *:5000
+        bind :443 ssl crt @web/a
+        default_backend app
+    backend app
+        server a a:80
+    """);
+
+        assertThat(imported.result().findings()).isEmpty();
+        assertThat(imported.output()).contains("0.0.0.0:5000", "{ cert: /certs/a.crt, key: /keys/a.key }");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "option http-server-close",
+                "http-reuse never",
+                "timeout client-fin 1s",
+                "errorfile 403 /etc/haproxy/errors/403.http",
+                "http-request set-header Connection close",
+                "server a a:80 pool-max-conn 0"
+            })
+    void whatAClientOrAServerCanNoticeIsADifference(String line) throws IOException {
+        assertThat(listen(line).reported(Verdict.DIFFERS)).containsExactly(line);
+    }
+
+    @Test
     void rulesThatExcludeEachOtherDoNotMultiply() throws IOException {
         Imported imported = listen(IntStream.range(0, 40)
-                .mapToObj(i -> "http-request set-header X-Site %d if { hdr(host) -i s%1$d.test }".formatted(i))
+                .mapToObj(i -> "http-request set-query site=%d if { hdr(host) -i s%1$d.test }".formatted(i))
                 .collect(Collectors.joining("; ")));
 
         assertThat(imported.output().split("pool: app", -1)).hasSize(42);
@@ -372,7 +504,7 @@ final class HaproxyImporterTest {
             server a a:80 backup; server b b:80 backup           | backup: 1 }, { address: "b:80", backup: 2 }
             option allbackups; server a a:80 backup; server b b:80 backup | { address: "b:80", backup: 1 }
             server a a weight 0; server b b:+1 weight 5          | "a:80", drain: true }, { address: "b:81", weight: 5
-            server a a:${PORT} disabled; server b b:${PORT}      | endpoints: [{ address: "b:8080" }
+            server a a:${PORT} disabled; server b b:${PORT}      | endpoints: ["b:8080"
             default-server maxconn 30                            | limits: { connections: 30 }
             balance hdr(X-Tenant)                                | policy: maglev, hash: "header:X-Tenant"
             stick-table type ip size 1m; stick on src            | persistence: { source: true }
@@ -391,7 +523,16 @@ final class HaproxyImporterTest {
             http-request deny if { path_sub // }                 | text: { template: "${uri}"
             http-request deny if HTTP_1.0                        | text: { template: "${protocol}"
             http-request deny unless { path /health }            | strict-paths: true
-            http-response replace-header Location ^/(.*) /a/\\1   | locations: [{ from: /, to: /a/ }]
+            http-response replace-header Location ^/(.*) /a/\\1   | with: { template: "/a/${1}" }
+            http-response set-header X-A b if { status ge 500 }  | text: { template: "${status}", regex: "5.*" }
+            http-request use-service prometheus-exporter if { path /m } | stats: prometheus
+            http-request set-timeout server 5m                   | per-try-timeout: 5m
+            option http-buffer-request                           | buffer: { request: true }
+            default-server send-proxy-v2                         | proxy-protocol: v2
+            log /dev/log local0; option httplog                  | "unix:/dev/log", facility: local0, tag: haproxy
+            log stdout format raw daemon; log-format "%ci %{+Q}r" | '${client} "${request-line}"'
+            log ::1:514 user; option dontlog-normal              | if: { template: "${map.server-error}" }
+            log stdout user; http-request set-log-level silent if METH_HEAD | access-log: "off"
             http-response replace-header Set-Cookie ^((?:.(?!Secure))*)$ \\1;Secure | secure: true
             srvtimeout 7000                                      | per-try-timeout: 7s
             http-send-name-header X-Server                       | request: { set: { x-server: z } }
@@ -414,14 +555,13 @@ final class HaproxyImporterTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "stats enable",
                 "errorfile 400 /custom.http",
                 "balance url_param id",
                 "server a a:80 agent-check",
                 "bind quic4@:443 ssl crt site.pem",
                 "http-request cache-use pages",
                 "http-request set-method POST",
-                "http-response set-header X-A b if { status 200 }",
+                "http-response set-header X-A b if { res.body c }",
                 "use_backend app if { nbsrv(app) lt 1 }",
                 "errorfile 503 /missing.http",
                 "no-such-keyword"

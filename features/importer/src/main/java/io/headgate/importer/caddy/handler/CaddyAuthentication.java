@@ -4,6 +4,7 @@ import io.headgate.importer.caddy.request.CaddyRequest;
 import io.headgate.importer.caddy.request.NoEquivalentException;
 import io.headgate.importer.caddy.request.PathFacts;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
+import io.headgate.importer.header.HeaderEdit;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;
 import java.util.ArrayList;
@@ -105,7 +106,7 @@ final class CaddyAuthentication {
         }
         ValueTemplate target = state.placeholders().template("{uri}");
         if (!target.equals(ValueTemplate.variable("uri"))) {
-            state.changeRequestHeader(HeaderChange.set("x-forwarded-uri", target));
+            state.changeRequestHeader(HeaderEdit.set("x-forwarded-uri", target));
         }
         var proxy = new CaddyDirective(directive.name(), directive.args(), options, directive.entry());
         OutputMap route = ReverseProxy.forward(proxy, state, context, /* isFastCgi= */ false);

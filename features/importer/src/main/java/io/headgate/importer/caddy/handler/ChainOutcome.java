@@ -57,7 +57,7 @@ record ChainOutcome(
             redirect.map("files").put("no-index", target(missing.route())).put("fallback", target(missing.route()));
             return Optional.of(of(redirect));
         }
-        if (test.path().equals(CaddyRequest.PATH) && canJoin(missing.body)) {
+        if (test.path().equals(CaddyRequest.PATH) && !body.map("files").has("listing") && canJoin(missing.body)) {
             OutputMap joined = body.copy();
             joined.map("files")
                     .putAll(missing.body.map("files"))
@@ -106,12 +106,14 @@ record ChainOutcome(
         if (!tried.isEmpty()) {
             files.put("try", tried);
             if (tried.stream().noneMatch(path -> path.toString().endsWith("/"))) {
-                files.put("index", List.of()).remove("no-index");
+                files.put("index", List.of()).remove("no-index").remove("listing");
             }
         }
         if (fallback != null) {
             files.put("fallback", target(fallback));
-            if (!body.map("files").has("no-index") && !List.of().equals(files.get("index"))) {
+            if (!body.map("files").has("no-index")
+                    && !files.has("listing")
+                    && !List.of().equals(files.get("index"))) {
                 files.put("no-index", target(fallback));
             }
         }

@@ -2,7 +2,10 @@ package io.headgate.importer.caddy.handler;
 
 import io.headgate.importer.caddy.request.CaddyPlaceholders;
 import io.headgate.importer.caddy.request.CaddyRequest;
+import io.headgate.importer.caddy.request.PendingMatcher;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
+import io.headgate.importer.header.HeaderEdit;
+import io.headgate.importer.header.HeaderEditWriter;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;
 import java.util.ArrayDeque;
@@ -12,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The requests of one branch within a site's chain of handlers, and the filters that they have collected. */
 final class ChainState {
@@ -20,14 +24,9 @@ final class ChainState {
 
     private final CaddyRequest request;
     private final Deque<Step> pending = new ArrayDeque<>();
-    private final List<HeaderChange> requestHeaders = new ArrayList<>();
+    private final List<HeaderEdit> requestHeaders = new ArrayList<>();
 
-    /** Caddy makes these before there is a response, so an endpoint's headers join them. */
-    private final List<HeaderChange> earlyHeaders = new ArrayList<>();
-
-    /** Caddy makes these when a handler writes its response, but not after an error. */
-    private final List<HeaderChange> deferredHeaders = new ArrayList<>();
-
+    private ResponseHeaders responseHeaders = new ResponseHeaders();
     private final OutputMap filters = new OutputMap();
 
     /** The headers of {@code forward_auth}: the service's names by those that the endpoint gets. */
@@ -41,8 +40,7 @@ final class ChainState {
         var copy = new ChainState(request.copy());
         copy.pending.addAll(pending);
         copy.requestHeaders.addAll(requestHeaders);
-        copy.earlyHeaders.addAll(earlyHeaders);
-        copy.deferredHeaders.addAll(deferredHeaders);
+        copy.responseHeaders = responseHeaders.copy();
         copy.filters.putAll(filters);
         copy.copiedHeaders.putAll(copiedHeaders);
         return copy;
@@ -51,7 +49,8 @@ final class ChainState {
     /** Returns the state in which the handling of an error starts. */
     ChainState failed(int status) {
         var failed = new ChainState(request.failed(status));
-        failed.earlyHeaders.addAll(earlyHeaders);
+        failed.responseHeaders = responseHeaders.afterError();
+        Optional.ofNullable(filters.get(SiteLogs.KEY)).ifPresent(logs -> failed.filters.put(SiteLogs.KEY, logs));
         return failed;
     }
 
@@ -77,7 +76,7 @@ final class ChainState {
         return filters;
     }
 
-    void changeRequestHeader(HeaderChange change) {
+    void changeRequestHeader(HeaderEdit change) {
         requestHeaders.add(change);
         request.headerChanged(change.name());
     }
@@ -96,73 +95,53 @@ final class ChainState {
     /** Sets the copied headers from the user's claims, which unlike them outlast an internal redirect. */
     void repeatCopiedHeaders() {
         copiedHeaders.forEach((name, source) ->
-                requestHeaders.add(HeaderChange.set(name, ValueTemplate.variable("auth.claim." + source))));
+                requestHeaders.add(HeaderEdit.set(name, ValueTemplate.variable("auth.claim." + source))));
     }
 
-    /** Applies the directive {@code header}. A single removal or default defers all of its lines. */
-    void changeResponseHeaders(CaddyDirective header) {
-        List<CaddyDirective> lines = header.args().isEmpty() ? header.children() : List.of(header.inner());
-        header.translated();
-        if (!header.children("match").isEmpty()) {
-            header.unsupported("Headgate cannot make headers depend on the response, except with headers.success.");
-            return;
-        }
-        List<HeaderChange> changes = new ArrayList<>();
-        for (CaddyDirective line : lines) {
-            if (line.name().startsWith("?")) {
-                line.entry().differs("Headgate also replaces a value that the endpoint sends.");
-            }
-            if (!line.name().equals("defer")) {
-                HeaderChange.read(line, placeholders())
-                        .filter(change -> !line.name().startsWith("?") || !isSetEarly(change.name()))
-                        .ifPresent(changes::add);
-            }
-        }
-        if (lines.stream().anyMatch(line -> line.name().matches("defer|[-?>].*"))) {
-            deferredHeaders.addAll(0, changes);
-        } else {
-            earlyHeaders.addAll(changes);
-        }
+    /** Applies the directive {@code header}, to all requests or to those that meet a matcher. */
+    void changeResponseHeaders(CaddyDirective header, @Nullable PendingMatcher guard) {
+        responseHeaders.add(header, guard, placeholders());
     }
 
-    private boolean isSetEarly(String name) {
-        return earlyHeaders.stream().anyMatch(change -> change.name().equals(name));
+    /** Returns a route without an action or a comment, for a response of Caddy's own. */
+    OutputMap route() {
+        return route(List.of(), "response", /* hasEndpoint= */ false);
     }
 
-    /** Returns a route without an action for a response that a handler writes. */
-    OutputMap route(CaddyDirective source, List<HeaderChange> endpointHeaders) {
-        List<HeaderChange> changes = new ArrayList<>(endpointHeaders);
-        changes.addAll(HeaderChange.asAdditions(earlyHeaders));
-        changes.addAll(deferredHeaders);
-        OutputMap route = new OutputMap().source(source.entry()).putAll(filters.copy());
-        HeaderChange.write(changes, route.map("headers").map("response"));
-        return route;
+    /** Returns a route without an action, for a response that a directive writes. */
+    OutputMap route(CaddyDirective source) {
+        return route().source(source.entry());
+    }
+
+    /** Returns a route without an action, for the response of an endpoint. */
+    OutputMap proxyRoute(CaddyDirective source, List<HeaderEdit> endpointHeaders) {
+        return route(endpointHeaders, "response", /* hasEndpoint= */ true).source(source.entry());
     }
 
     /** Returns a route without an action for files, whose errors lack the server's own and the deferred headers. */
-    OutputMap fileRoute(CaddyDirective source, List<HeaderChange> serverHeaders) {
-        List<HeaderChange> onSuccess = new ArrayList<>(serverHeaders);
-        onSuccess.addAll(deferredHeaders);
-        OutputMap route = new OutputMap().source(source.entry()).putAll(filters.copy());
-        HeaderChange.write(
-                HeaderChange.asAdditions(earlyHeaders), route.map("headers").map("response"));
-        HeaderChange.write(onSuccess, route.map("headers").map("success"));
+    OutputMap fileRoute(CaddyDirective source, List<HeaderEdit> serverHeaders) {
+        return route(serverHeaders, "success", /* hasEndpoint= */ false).source(source.entry());
+    }
+
+    private OutputMap route(List<HeaderEdit> own, String section, boolean hasEndpoint) {
+        OutputMap route = filters.copy();
+        responseHeaders.writeTo(route, own, section, hasEndpoint);
         return route;
     }
 
     /** Writes the changes to the request for an endpoint, other than its path. */
-    void writeRequest(List<HeaderChange> before, List<HeaderChange> after, OutputMap route) {
-        List<HeaderChange> changes = new ArrayList<>(requestHeaders);
+    void writeRequest(List<HeaderEdit> before, List<HeaderEdit> after, OutputMap route) {
+        List<HeaderEdit> changes = new ArrayList<>(requestHeaders);
         changes.addAll(before);
         changes.addAll(after);
         Optional<ValueTemplate> host = changes.stream()
                 .filter(change -> change.name().equals("host") && change.hasValue())
-                .map(HeaderChange::value)
+                .map(HeaderEdit::value)
                 .reduce((_, last) -> last);
         host.filter(value -> !value.equals(ValueTemplate.variable("authority")))
                 .ifPresent(value -> route.map("rewrite").put("host", value));
         changes.removeIf(change -> change.name().equals("host"));
-        HeaderChange.write(changes, route.map("headers").map("request"));
+        new HeaderEditWriter().add("request", changes).writeTo(route);
         if (!request.query().equals(CaddyRequest.QUERY)) {
             route.map("rewrite").put("query", request.query());
         }

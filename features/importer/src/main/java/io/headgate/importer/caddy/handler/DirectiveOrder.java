@@ -8,7 +8,7 @@ import java.util.List;
 /** The order in which Caddy runs the directives of a block. A directive that it does not know comes first. */
 public final class DirectiveOrder {
     private final List<String> names = new ArrayList<>(List.of(("tracing map vars fs root log_append skip_log log_skip"
-                    + " log_name header request_body redir method rewrite uri try_files basicauth basic_auth"
+                    + " log_name header request_body redir method rewrite uri try_files rate_limit basicauth basic_auth"
                     + " forward_auth request_header encode push intercept templates invoke handle route abort error"
                     + " respond metrics reverse_proxy php_fastcgi file_server acme_server")
             .split(" ", -1)));

@@ -4,6 +4,7 @@ import io.headgate.importer.caddy.request.CaddyRequest;
 import io.headgate.importer.caddy.request.FileMatcher;
 import io.headgate.importer.caddy.request.NoEquivalentException;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
+import io.headgate.importer.header.HeaderEdit;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
@@ -13,7 +14,6 @@ import java.util.List;
 
 /** Translates one {@code file_server} for the requests of one branch. */
 final class FileServerDirective {
-    private static final String NO_LISTINGS = "Headgate does not list directories. One without an index gets 404.";
 
     private final CaddyDirective directive;
     private final ChainState state;
@@ -108,30 +108,44 @@ final class FileServerDirective {
 
     /** Returns the route, without the path of the file. */
     OutputMap route() {
-        if (directive.args().contains("browse")) {
-            directive.entry().unsupported(NO_LISTINGS);
-        }
-        OutputMap files = OutputMap.of("root", context.absoluteRoot(root, directive))
+        String absolute = context.absoluteRoot(root, directive);
+        context.outsideLinks(absolute).ifPresent(directive.entry()::differs);
+        OutputMap files = OutputMap.of("root", absolute)
                 .put("index", visible(List.of("index.html", "index.txt")))
                 .put("no-index", 404)
                 .put("canonical-redirects", true)
                 .put("charset", "utf-8");
         for (CaddyDirective option : directive.children()) {
             switch (option.name()) {
-                case "root", "hide" -> {}
+                case "root", "hide", "browse" -> {}
                 case "pass_thru" -> files.remove("no-index");
                 case "index" -> files.put("index", visible(option.args()));
                 case "precompressed" ->
                     files.put("precompressed", option.args().isEmpty() ? List.of("br", "zstd", "gzip") : option.args());
                 case "disable_canonical_uris" ->
                     option.entry().differs("Headgate redirects a directory to its URL with a slash.");
-                case "browse" -> option.unsupported(NO_LISTINGS);
-                case "etag_file_extensions" -> option.unnecessary("Headgate derives the ETag from the time and size.");
+
+                case "etag_file_extensions" ->
+                    option.entry().differs("Headgate derives the ETag from the time and size.");
                 default -> option.unsupported("To serve a file with another status, use error-pages.");
             }
         }
-        var vary = new HeaderChange(HeaderChange.Kind.ADD, "vary", ValueTemplate.literal("Accept-Encoding"));
+        if (directive.args().contains("browse") || !directive.children("browse").isEmpty()) {
+            addListing(files);
+        }
+        var vary = HeaderEdit.add("vary", ValueTemplate.literal("Accept-Encoding"));
         return state.fileRoute(directive, files.has("precompressed") ? List.of() : List.of(vary))
                 .put("files", files);
+    }
+
+    private void addListing(OutputMap files) {
+        if (directive.children("hide").stream()
+                .flatMap(hide -> hide.args().stream())
+                .anyMatch(name -> !name.matches("(.*/)?\\.[^/]+"))) {
+            directive.entry().unsupported("A listing would show the names in hide, so directories are not listed.");
+            return;
+        }
+        directive.entry().differs("Listings are Headgate's own page, in HTML, without names that start with a dot.");
+        files.put("listing", true).remove("no-index");
     }
 }

@@ -3,14 +3,16 @@ package io.headgate.importer.caddy.handler;
 import io.headgate.importer.caddy.request.CaddyMatchers;
 import io.headgate.importer.match.KnownText;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Consecutive handlers of one kind, by the start of the path that they require. A site with a thousand paths has a
+ * Consecutive handlers of one kind, by the host or the start of the path that they require. A site with a thousand paths has a
  * thousand branches, and with the index each of them tests only a few handlers. Immutable.
  */
 final class HandlerIndex {
@@ -20,10 +22,19 @@ final class HandlerIndex {
     private final List<SiteHandler> handlers;
     private final NavigableMap<String, List<Integer>> positionsByStart = new TreeMap<>();
 
+    private final Map<String, List<Integer>> positionsByHost = new HashMap<>();
+
     private HandlerIndex(List<SiteHandler> handlers) {
         this.handlers = handlers;
         for (int i = 0; i < handlers.size(); i++) {
             var matcher = handlers.get(i).matcher();
+            List<String> hosts = matcher == null ? List.of() : CaddyMatchers.requiredHosts(matcher);
+            for (String host : hosts) {
+                positionsByHost.computeIfAbsent(host, _ -> new ArrayList<>()).add(i);
+            }
+            if (!hosts.isEmpty()) {
+                continue;
+            }
             positionsByStart
                     .computeIfAbsent(
                             matcher == null ? "" : CaddyMatchers.requiredStart(matcher), _ -> new ArrayList<>())
@@ -53,10 +64,10 @@ final class HandlerIndex {
         return grouped;
     }
 
-    /** Returns the handlers that may match such a path, in their order. */
-    List<SiteHandler> candidates(KnownText path) {
+    /** Returns the handlers that may match such a path on a host, in their order. */
+    List<SiteHandler> candidates(KnownText path, String host) {
         String start = path.start();
-        Set<Integer> positions = new TreeSet<>();
+        Set<Integer> positions = new TreeSet<>(positionsByHost.getOrDefault(host, List.of()));
         for (int length = 0; length <= start.length(); length++) {
             positions.addAll(positionsByStart.getOrDefault(start.substring(0, length), List.of()));
         }

@@ -189,7 +189,7 @@ final class PhpFastcgi {
         if (!request.path().equals(CaddyRequest.PATH) && !request.path().equals(ValueTemplate.variable("1"))) {
             throw new NoEquivalentException("The importer cannot search for " + index + " in a rewritten path.");
         }
-        return state.route(directive, List.of())
+        return state.route(directive)
                 .remove("compress")
                 .put(
                         "files",
@@ -215,12 +215,23 @@ final class PhpFastcgi {
                 .put("REDIRECT_STATUS", "")
                 .put("SERVER_ADDR", "");
         for (CaddyDirective variable : directive.children("env")) {
-            cgi.map("variables").put(variable.arg(0), state.placeholders().template(variable.arg(1)));
+            ValueTemplate value = state.placeholders().template(variable.arg(1));
+            cgi.map("variables").put(variable.arg(0), value);
+            if (value.text().isEmpty()) {
+                cgi.add("keep-empty", variable.arg(0));
+            }
         }
-        directive
-                .children("resolve_root_symlink")
-                .forEach(option ->
-                        option.entry().differs("Headgate keeps the link. Reset PHP's opcache when it changes."));
+        if (directive.children("resolve_root_symlink").stream()
+                .anyMatch(option -> !option.args().contains("false"))) {
+            if (hasOwnRoot()) {
+                directive
+                        .entry()
+                        .differs(
+                                "With a root of its own, links are not resolved. Reset PHP's opcache when one changes.");
+            } else {
+                cgi.put("resolve-root", true);
+            }
+        }
         return route;
     }
 }

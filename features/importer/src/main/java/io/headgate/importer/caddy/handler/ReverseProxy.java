@@ -4,6 +4,7 @@ import io.headgate.importer.caddy.request.CaddyRequest;
 import io.headgate.importer.caddy.request.NoEquivalentException;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
 import io.headgate.importer.caddy.syntax.CaddyValues;
+import io.headgate.importer.header.HeaderEdit;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.Units;
@@ -38,7 +39,7 @@ final class ReverseProxy {
     private static boolean mayRestrict(CaddyDirective option) {
         return switch (option.name()) {
             case "handle_response", "method" -> true;
-            case "header_up" -> HeaderChange.isUntranslatableRestriction(option.inner());
+            case "header_up" -> HeaderLines.isUntranslatableRestriction(option.inner());
             default -> false;
         };
     }
@@ -46,13 +47,13 @@ final class ReverseProxy {
     /** Returns a route to the directive's pool, without the path. */
     static OutputMap forward(CaddyDirective directive, ChainState state, SiteContext context, boolean isFastCgi) {
         var pool = new UpstreamPool(directive, state.placeholders(), isFastCgi);
-        List<HeaderChange> defaults =
-                new ArrayList<>(List.of(HeaderChange.set("x-forwarded-host", ValueTemplate.variable("authority"))));
+        List<HeaderEdit> defaults =
+                new ArrayList<>(List.of(HeaderEdit.set("x-forwarded-host", ValueTemplate.variable("authority"))));
         if (pool.usesTls()) {
-            defaults.add(HeaderChange.set("host", ValueTemplate.literal(pool.authority())));
+            defaults.add(HeaderEdit.set("host", ValueTemplate.literal(pool.authority())));
         }
-        List<HeaderChange> up = new ArrayList<>();
-        List<HeaderChange> down = new ArrayList<>();
+        List<CaddyDirective> up = new ArrayList<>();
+        List<CaddyDirective> down = new ArrayList<>();
         OutputMap settings = OutputMap.of("per-try-timeout", pool.responseTimeout());
         if (!isFastCgi) {
             settings.put("tunnel-timeout", "none");
@@ -66,54 +67,31 @@ final class ReverseProxy {
                 throw new NoEquivalentException("Headgate has no equivalent of " + option.entry() + ".");
             }
             switch (option.name()) {
-                case "header_up" ->
-                    HeaderChange.read(withUpstream(option.inner(), pool), state.placeholders())
-                            .ifPresent(up::add);
-                case "header_down" -> {
-                    if (!replaceLocation(option.inner(), state, settings)) {
-                        HeaderChange.read(option.inner(), state.placeholders()).ifPresent(down::add);
-                    }
-                }
-                case "trusted_proxies" -> reportTrust(option, state.request().origin());
+                case "header_up" -> up.add(withUpstream(option.inner(), pool));
+                case "header_down" -> down.add(withUpstream(option.inner(), pool));
+                case "trusted_proxies" ->
+                    reportTrust(option, directive, state.request().origin());
                 default -> setting(option, pool, settings);
             }
         }
         OutputMap route = OutputMap.of("pool", context.pool(pool.name(), pool.settings()))
                 .putAll(settings)
-                .putAll(state.route(directive, down));
-        state.writeRequest(defaults, up, route);
+                .putAll(state.proxyRoute(directive, HeaderLines.read(down, state.placeholders())));
+        state.writeRequest(defaults, HeaderLines.read(up, state.placeholders()), route);
         return route;
     }
 
-    private static void reportTrust(CaddyDirective option, CaddyRequest.Origin origin) {
+    private static void reportTrust(CaddyDirective option, CaddyDirective directive, CaddyRequest.Origin origin) {
         if (origin.client() == CaddyRequest.ClientSource.TRUSTED_PROXIES) {
             option.entry().differs("The listener's trusted-proxies apply, also to the client's address in the log.");
+        } else if (directive.name().equals("forward_auth")) {
+            option.entry()
+                    .differs(
+                            "The auth service gets no X-Forwarded headers of these proxies. Set the listener's trusted-proxies for that.");
         } else {
             option.unsupported("Headgate trusts proxies for a whole listener, also for its conditions on clients."
                     + " Set trusted-proxies there.");
         }
-    }
-
-    /** Translates the replacement of a plain URL prefix in {@code Location}, and returns whether the line is one. */
-    private static boolean replaceLocation(CaddyDirective line, ChainState state, OutputMap route) {
-        if (!line.name().equalsIgnoreCase("location") || line.args().size() != 2) {
-            return false;
-        }
-        // A final group that is put back at the end changes nothing.
-        String from = line.arg(0).replaceFirst("\\(\\.[*+]\\)\\$?$", "");
-        boolean hasGroup = !from.equals(line.arg(0));
-        String to = hasGroup ? line.arg(1).replaceFirst("\\$(1|\\{1})$", "") : line.arg(1);
-        boolean isPlain = hasGroup != to.equals(line.arg(1))
-                && from.matches("\\^?https?://[\\w.:/-]*")
-                && to.matches("(https?://|/)([\\w.:/-]|\\{host})*");
-        if (isPlain) {
-            line.entry().differs("Headgate replaces it only at the start, and also in Refresh.");
-            route.add(
-                    "locations",
-                    OutputMap.of("from", from.replace("^", ""))
-                            .put("to", state.placeholders().template(to)));
-        }
-        return isPlain;
     }
 
     private static CaddyDirective withUpstream(CaddyDirective line, UpstreamPool pool) {
@@ -132,8 +110,14 @@ final class ReverseProxy {
             case "flush_interval" -> {
                 // Headgate always forwards data as it arrives.
             }
-            case "request_buffers", "response_buffers", "buffer_requests", "buffer_responses" ->
-                option.entry().differs("Headgate streams bodies.");
+            case "request_buffers", "response_buffers", "buffer_requests", "buffer_responses" -> {
+                if (!option.args().equals(List.of("0"))) {
+                    route.map("buffer").put(option.name().contains("request") ? "request" : "response", true);
+                }
+                if (!option.args().isEmpty() && !option.arg(0).matches("0|-1|unlimited")) {
+                    option.entry().differs("Headgate also buffers larger bodies, in temporary files.");
+                }
+            }
             case "lb_retries" ->
                 route.put("retries", Math.min(MAX_RETRIES, CaddyValues.number(option, option.arg(0), 0, 1_000_000)));
             case "lb_try_duration", "lb_try_interval", "lb_retry_match" ->

@@ -3,10 +3,12 @@ package io.headgate.importer.caddy.handler;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
+import io.headgate.importer.source.OutsideLinks;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The directive order, named routes and pools that a Caddyfile's sites share. Confined to one import. */
 public final class SiteContext {
@@ -16,7 +18,13 @@ public final class SiteContext {
     private final Map<String, List<SiteHandler>> namedRoutes = new HashMap<>();
     private final Map<OutputMap, String> pools = new HashMap<>();
 
-    public SiteContext(Path file, DirectiveOrder order, OutputConfig output) {
+    private final Map<List<Object>, String> limits = new HashMap<>();
+    private final Map<String, Optional<String>> outsideLinks = new HashMap<>();
+    private final List<CaddyDirective> globalLogs;
+
+    /** @param globalLogs the global options {@code log}, which need not have been read yet */
+    public SiteContext(Path file, DirectiveOrder order, List<CaddyDirective> globalLogs, OutputConfig output) {
+        this.globalLogs = globalLogs;
         this.file = file.toAbsolutePath().normalize();
         this.order = order;
         this.output = output;
@@ -70,5 +78,20 @@ public final class SiteContext {
     /** Returns the name of the pool with these settings, which is added if it is new. */
     String pool(String preferredName, OutputMap pool) {
         return pools.computeIfAbsent(pool, _ -> output.addPool(preferredName, pool));
+    }
+
+    /** Returns the name of a limit, which is added if it is new. */
+    String limit(String zone, OutputMap limit) {
+        return limits.computeIfAbsent(List.of(zone, limit), _ -> output.addLimit(zone, limit));
+    }
+
+    /** Returns the report's message for a root with links that lead out of it. */
+    Optional<String> outsideLinks(String root) {
+        return outsideLinks.computeIfAbsent(
+                root, _ -> root.matches("/+|.*\\x00.*") ? Optional.empty() : OutsideLinks.describe(Path.of(root)));
+    }
+
+    List<CaddyDirective> globalLogs() {
+        return globalLogs;
     }
 }

@@ -7,9 +7,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Moves the settings that the routes of a host repeat to the host. Stateless. */
 final class SiteDefaults {
+    /** Fewer headers, or headers in fewer routes, are shorter where they are. */
+    private static final int MIN_REPEATED = 3;
+
+    /** Headgate's own responses have these, so a route cannot simply remove the host's. */
+    private static final String OWN_HEADERS =
+            "content-.*(?<!policy)|location|etag|last-modified|vary|accept-ranges|cache-control";
+
     private SiteDefaults() {}
 
     static void extract(List<OutputMap> routes, OutputMap host) {
@@ -17,6 +25,9 @@ final class SiteDefaults {
                 routes.stream().filter(route -> route.has("pool")).toList();
         moveHeaders(forwarding, "request", "set", host);
         moveHeaders(routes, "response", "add", host);
+        moveRules(routes, host);
+        moveDeferredHeaders(routes, host);
+        moveLogs(routes, host);
         moveDefault("compress", routes, SiteDefaults::mayHaveBody, host);
         moveDefault(
                 "max-body",
@@ -25,6 +36,91 @@ final class SiteDefaults {
                 host);
         if (routes.stream().allMatch(SiteDefaults::replacesOnly503)) {
             moveDefault("error-pages", routes, route -> route.has("pool") || respondsWith(503, route), host);
+        }
+    }
+
+    /**
+     * Moves the fixed headers that a deferred {@code header} sets for every endpoint's response and every file. Errors do
+     * not have them in Caddy, so their routes remove them again.
+     */
+    private static void moveDeferredHeaders(List<OutputMap> routes, OutputMap host) {
+        List<OutputMap> responding = routes.stream()
+                .filter(route -> !route.has("drop") && !route.map("files").has("found"))
+                .toList();
+        List<OutputMap> having = responding.stream()
+                .filter(route ->
+                        route.has("pool") || !deferred(route).map("set").isEmpty())
+                .toList();
+        if (having.size() < MIN_REPEATED) {
+            return;
+        }
+        Map<String, Object> common = deferred(having.getFirst()).map("set").entries();
+        common.entrySet()
+                .removeIf(header -> !(header.getValue() instanceof String)
+                        || header.getKey().matches(OWN_HEADERS)
+                        || having.stream()
+                                .anyMatch(route -> !header.getValue()
+                                        .equals(deferred(route).map("set").get(header.getKey()))));
+        for (OutputMap owner :
+                Stream.concat(Stream.of(host), responding.stream()).toList()) {
+            OutputMap others = owner.map("headers").copy();
+            if (owner.has("pool") || !deferred(owner).map("set").isEmpty()) {
+                others.map(owner.has("files") ? "success" : "response").remove("set");
+            }
+            String text = others.toString();
+            common.keySet().removeIf(name -> text.contains(name) || text.contains("remove-prefixes"));
+        }
+        if (common.size() < MIN_REPEATED) {
+            return;
+        }
+        common.forEach(host.map("headers").map("response").map("set")::put);
+        OutputMap removal = OutputMap.of("remove", common.keySet());
+        OutputMap onErrors =
+                OutputMap.of("text", OutputMap.of("template", "${status}").put("regex", "[45].."));
+        for (OutputMap route : responding) {
+            if (!route.has("pool") && deferred(route).map("set").isEmpty()) {
+                common.keySet()
+                        .forEach(name -> route.map("headers").map("response").add("remove", name));
+            } else if (route.has("files")) {
+                route.map("headers")
+                        .add("rules", OutputMap.of("match", onErrors).put("response", removal));
+            }
+            common.keySet().forEach(deferred(route).map("set")::remove);
+        }
+    }
+
+    private static OutputMap deferred(OutputMap route) {
+        return route.map("headers").map(route.has("files") ? "success" : "response");
+    }
+
+    private static void moveRules(List<OutputMap> routes, OutputMap host) {
+        Object rules =
+                routes.isEmpty() ? null : routes.getFirst().map("headers").get("rules");
+        if (rules != null
+                && routes.size() > 1
+                && !usesGroups(rules)
+                && routes.stream()
+                        .allMatch(route -> rules.equals(route.map("headers").get("rules")))) {
+            host.map("headers").put("rules", rules);
+            routes.forEach(route -> route.map("headers").remove("rules"));
+        }
+    }
+
+    /**
+     * Gives the host the log of its site.
+     * It also applies to the routes without the key, such as the redirect to HTTPS.
+     */
+    private static void moveLogs(List<OutputMap> routes, OutputMap host) {
+        List<Object> logs = routes.stream()
+                .flatMap(route -> Stream.ofNullable(route.get(SiteLogs.KEY)))
+                .filter(log -> !log.equals("off"))
+                .distinct()
+                .toList();
+        if (logs.size() == 1) {
+            host.put(SiteLogs.KEY, logs.getFirst());
+            routes.stream()
+                    .filter(route -> logs.getFirst().equals(route.get(SiteLogs.KEY)))
+                    .forEach(route -> route.remove(SiteLogs.KEY));
         }
     }
 

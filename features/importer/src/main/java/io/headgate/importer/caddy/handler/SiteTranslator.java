@@ -7,6 +7,7 @@ import io.headgate.importer.caddy.request.CaddyRequest;
 import io.headgate.importer.caddy.request.FileMatcher;
 import io.headgate.importer.caddy.request.NoEquivalentException;
 import io.headgate.importer.caddy.request.PathFacts;
+import io.headgate.importer.caddy.request.PendingMatcher;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
 import io.headgate.importer.caddy.syntax.CaddyValues;
 import io.headgate.importer.match.BranchExplorer;
@@ -15,12 +16,20 @@ import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.Units;
 import io.headgate.importer.source.SourceException;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Translates the directives of one site, as the package's manual describes. Confined to one import. */
 public final class SiteTranslator {
@@ -33,16 +42,41 @@ public final class SiteTranslator {
     /** Bounds the recursion over file tests, authentication, and named routes that invoke themselves. */
     private static final int MAX_DEPTH = 128;
 
+    /** The directives, matchers and lines of {@code header} in which a placeholder can be looked up at run time. */
+    private static final Pattern TAKES_TEMPLATES = Pattern.compile(
+            "(?s)(map|(request_)?header(_up|_down)?|redir|respond|body|env|expression|vars_regexp|not|[@+>?A-Z]\\S*) .*|vars \\{.*");
+
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{[\\w.-]+}");
+
     private final CaddyDirective site;
     private final SiteContext context;
     private final List<SiteHandler> handlers;
     private final List<SiteHandler> errorHandlers;
     private final Map<String, Boolean> indexesLikeDirectory = new HashMap<>();
+    private final @Nullable Object logs;
+    private final boolean usesGroups;
+    private final int maxRoutes;
+
+    /** The placeholders that directives need at import time, such as those in the address of an upstream. */
+    private final Set<String> fixedPlaceholders;
+
     private int steps;
 
     public SiteTranslator(CaddyDirective site, SiteContext context) {
         this.site = site;
         this.context = context;
+        logs = SiteLogs.of(site, context).orElse(null);
+        usesGroups = site.tree()
+                .flatMap(each -> each.args().stream())
+                .anyMatch(arg -> arg.contains("{re.") || arg.contains("{http.regexp."));
+        maxRoutes = MAX_ROUTES + (int) site.tree().count();
+        fixedPlaceholders = site.tree()
+                .filter(each ->
+                        !TAKES_TEMPLATES.matcher(String.join(" ", each.words())).matches())
+                .flatMap(each -> each.args().stream())
+                .flatMap(arg -> PLACEHOLDER.matcher(arg).results())
+                .map(MatchResult::group)
+                .collect(Collectors.toSet());
         List<SiteHandler> all = SiteHandler.of(site, Map.of(), context.order());
         handlers = all.stream()
                 .filter(handler -> !handler.kind().equals("handle_errors"))
@@ -62,12 +96,17 @@ public final class SiteTranslator {
     public List<ConditionalRoute> routes(CaddyRequest.Origin origin) {
         steps = 0;
         List<ConditionalRoute> routes =
-                PathFacts.explore(BranchExplorer.of(site.entry().at(), List.of()), facts -> {
+                PathFacts.explore(BranchExplorer.of(site.entry().at(), List.of()), context.output(), facts -> {
                     var state = new ChainState(new CaddyRequest(origin, facts));
                     state.enter(handlers, 0);
-                    return run(state, 0).route();
+                    if (logs == null) {
+                        return run(state, 0).route();
+                    }
+                    state.filters().put(SiteLogs.KEY, logs);
+                    OutputMap route = run(state, 0).route();
+                    return route.has(SiteLogs.KEY) ? route : route.copy().put(SiteLogs.KEY, logs);
                 });
-        if (routes.size() > MAX_ROUTES) {
+        if (routes.size() > maxRoutes) {
             throw tooComplex();
         }
         return routes;
@@ -95,8 +134,7 @@ public final class SiteTranslator {
             }
         }
         int status = state.request().errorStatus();
-        OutputMap route = state.route(site, List.of());
-        route.comment(status == 0 ? "No directive responds." : "The response to error " + status + ".");
+        OutputMap route = status == 0 ? state.route().comment("No directive responds.") : state.route();
         return ChainOutcome.of(StaticResponses.empty(route, status == 0 ? 200 : status));
     }
 
@@ -127,10 +165,20 @@ public final class SiteTranslator {
         SiteHandler handler = step.handler();
         CaddyDirective directive = handler.directive();
         if (handler.index() != null) {
-            state.enter(handler.index().candidates(state.request().knownPath()), step.depth());
+            state.enter(
+                    handler.index()
+                            .candidates(
+                                    state.request().knownPath(),
+                                    state.request().origin().host()),
+                    step.depth());
             return Optional.empty();
         }
         try {
+            Optional<PendingMatcher> guard = pendingMatcher(handler, state);
+            if (guard.isPresent()) {
+                state.changeResponseHeaders(directive, guard.get());
+                return Optional.empty();
+            }
             Purpose purpose = handler.mayRestrict() ? Purpose.RESTRICTION : Purpose.OTHER;
             if (handler.matcher() != null && !CaddyMatchers.matches(handler.matcher(), state.request(), purpose)) {
                 return Optional.empty();
@@ -148,6 +196,19 @@ public final class SiteTranslator {
             directive.unsupported(e.advice());
             return Optional.empty();
         }
+    }
+
+    /** Returns the matcher of a {@code header}, if the branch need not decide it, and no directive uses its results. */
+    private Optional<PendingMatcher> pendingMatcher(SiteHandler handler, ChainState state) {
+        CaddyDirective matcher = handler.matcher();
+        if (matcher == null
+                || !handler.kind().equals("header")
+                || matcher.tree()
+                        .flatMap(each -> each.words().stream())
+                        .anyMatch(word -> word.equals("file") || (usesGroups && word.contains("_regexp")))) {
+            return Optional.empty();
+        }
+        return PendingMatcher.of(matcher, state.request());
     }
 
     /** Runs a handler whose matcher matches, and returns the outcome if it ends the chain. */
@@ -173,8 +234,14 @@ public final class SiteTranslator {
                         .map(end -> guarded(end, state));
             case "basic_auth", "basicauth" -> Optional.of(ChainOutcome.of(basicAuth(directive, state, forks)));
             case "forward_auth" -> Optional.of(ChainOutcome.of(forwardAuth(directive, state, forks)));
-            case "metrics", "acme_server" -> {
-                directive.unsupported("Headgate serves its metrics on the admin listener, and is no ACME server.");
+            case "rate_limit" -> Optional.of(ChainOutcome.of(limited(directive, state, forks)));
+            case "metrics" -> {
+                directive.translated();
+                directive.entry().differs("The metrics have Headgate's names, so adapt your dashboards and alerts.");
+                yield Optional.of(ChainOutcome.of(state.route(directive).put("stats", "prometheus")));
+            }
+            case "acme_server" -> {
+                directive.unsupported("Headgate is no ACME server.");
                 yield Optional.of(ChainOutcome.of(StaticResponses.notTranslated(directive)));
             }
             default -> {
@@ -182,6 +249,16 @@ public final class SiteTranslator {
                 yield Optional.empty();
             }
         };
+    }
+
+    /** Runs the rest of the chain, and counts the request once before all of it. */
+    private OutputMap limited(CaddyDirective directive, ChainState state, int forks) {
+        Set<Object> limits = new LinkedHashSet<>(RateLimitDirective.limits(directive, state, context));
+        OutputMap route = run(state, forks + 1).route().copy();
+        if (route.get("limits") instanceof List<?> later) {
+            limits.addAll(later);
+        }
+        return limits.isEmpty() || route.has("drop") ? route : route.put("limits", limits);
     }
 
     private OutputMap basicAuth(CaddyDirective directive, ChainState state, int forks) {
@@ -242,22 +319,31 @@ public final class SiteTranslator {
                 request.rewrite(directive.arg(0));
             }
             case "uri" -> PathRewrites.uri(directive, request);
-            case "header" -> state.changeResponseHeaders(directive);
+            case "header" -> state.changeResponseHeaders(directive, /* guard= */ null);
             case "request_header" -> {
-                if (HeaderChange.isUntranslatableRestriction(directive.inner())) {
-                    throw new NoEquivalentException("Headgate removes or replaces only whole headers, by name.");
+                if (HeaderLines.isUntranslatableRestriction(directive.inner())) {
+                    throw new NoEquivalentException("Headgate edits headers by name, and sets Host only as a whole.");
                 }
-                HeaderChange.read(directive.inner(), state.placeholders()).ifPresent(state::changeRequestHeader);
+                HeaderLines.read(directive.inner(), state.placeholders()).ifPresent(state::changeRequestHeader);
             }
             case "request_body" -> limitBody(directive, state);
             case "encode" -> state.filters().put("compress", EncodeDirective.translate(directive));
-            case "log_skip", "skip_log", "log_name", "log_append" ->
-                directive.unsupported("Headgate's access log has every request, with fixed fields.");
+            case "log_skip", "skip_log" -> {
+                directive.translated();
+                if (logs != null) {
+                    state.filters().put(SiteLogs.KEY, "off");
+                }
+            }
+            case "log_name", "log_append" ->
+                directive.unsupported("Give the route its own access-log, or add to the log's template.");
             case "push" -> directive.unnecessary("Browsers no longer accept HTTP/2 server push.");
             case "tracing" -> directive.unsupported("Headgate does not export traces.");
             case "map" -> {
                 directive.translated();
-                request.addMap(directive);
+                request.addMap(
+                        directive,
+                        /* isRunTime= */ Collections.disjoint(
+                                directive.shifted().args(), fixedPlaceholders));
             }
             case "templates" -> throw new NoEquivalentException("Headgate would serve the templates' source.");
             default ->
@@ -353,7 +439,10 @@ public final class SiteTranslator {
         }
         OutputMap page = errorRoute(caddyStatus, state);
         boolean hasSameHeaders =
-                route.map("headers").map("response").equals(page.map("headers").map("response"));
+                route.map("headers").map("response").equals(page.map("headers").map("response"))
+                        && Objects.equals(
+                                route.map("headers").get("rules"),
+                                page.map("headers").get("rules"));
         if (statuses.equals(List.of(caddyStatus)) && hasSameHeaders && page.equals(bareError(caddyStatus, state))) {
             return;
         }
@@ -377,7 +466,7 @@ public final class SiteTranslator {
     }
 
     private OutputMap bareError(int status, ChainState state) {
-        return StaticResponses.empty(state.failed(status).route(site, List.of()), status);
+        return StaticResponses.empty(state.failed(status).route(), status);
     }
 
     private OutputMap errorRoute(int status, ChainState state) {

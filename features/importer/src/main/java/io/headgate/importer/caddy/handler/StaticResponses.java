@@ -50,21 +50,22 @@ final class StaticResponses {
                 option.entry().differs("Headgate keeps the connection open.");
             }
         }
+        ValueTemplate text = ValueTemplate.literal(body);
         try {
-            body = state.placeholders().literal(state.placeholders().escapeUndefined(body));
-        } catch (NoEquivalentException _) {
-            directive.entry().unsupported("A response body has no variables, so its placeholders are sent as text.");
+            text = state.placeholders().template(state.placeholders().escapeUndefined(body));
+        } catch (NoEquivalentException e) {
+            directive.entry().unsupported(e.advice() + " The placeholders are sent as text.");
         }
-        OutputMap route = state.route(directive, List.of());
-        if (body.isEmpty() || status == 204 || status == 304) {
+        OutputMap route = state.route(directive);
+        if (text.equals(ValueTemplate.EMPTY) || status == 204 || status == 304) {
             return empty(route, status);
         }
-        OutputMap respond = OutputMap.of("status", status).put("body", body);
+        OutputMap respond = OutputMap.of("status", status).put("body", text);
         OutputMap set = route.map("headers").map("response").map("set");
         if (set.get("content-type") instanceof String type) {
             respond.put("content-type", type);
             set.remove("content-type");
-        } else if (body.matches("(?s)\\s*(\\{\\s*(\".*)?}|\\[\\s*([\"{\\[\\d].*)?])\\s*")) {
+        } else if (text.toString().matches("(?s)\\s*(\\{\\s*(\".*)?}|\\[\\s*([\"{\\[\\d].*)?])\\s*")) {
             respond.put("content-type", "application/json");
         }
         return route.put("respond", respond);
@@ -85,9 +86,14 @@ final class StaticResponses {
         try {
             ValueTemplate location = state.placeholders().template(directive.arg(0));
             if (!location.toString().matches("(?s)(https?://|/|\\$\\{).*")) {
-                throw new NoEquivalentException("Write the target as a path or an http or https URL.");
+                OutputMap route = empty(state.route(directive), status);
+                route.map("headers").map("response").map("set").put("location", location);
+                return route;
             }
-            return state.route(directive, List.of())
+            if (location.toString().matches("(?s)[^/]*//[^/]*\\$\\{map\\.(group|label)-[^}]*}(?!\\.\\w).*")) {
+                directive.entry().differs("A request gets 400 unless the new host is the end of its own.");
+            }
+            return state.route(directive)
                     .remove("compress")
                     .put("redirect", OutputMap.of("status", status).put("location", location));
         } catch (NoEquivalentException e) {

@@ -8,11 +8,14 @@ import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.Units;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Builds the pool for the upstreams of one {@code reverse_proxy}, with its transport, balancing and checks. */
 final class UpstreamPool {
@@ -21,6 +24,7 @@ final class UpstreamPool {
     private static final Pattern SOCKET = Pattern.compile("unix(\\+h2c)?/(.+)");
     private static final int MAX_PORT_RANGE = 256;
     private static final int MAX_BACKUP_LEVEL = 8;
+    private static final int LISTENER_CONNECTIONS = 10_000;
     private static final Duration MAX_CHECK_INTERVAL = Duration.ofHours(1);
 
     private final CaddyDirective directive;
@@ -32,12 +36,13 @@ final class UpstreamPool {
     private Duration checkInterval = Duration.ofSeconds(30);
     private Duration checkTimeout = Duration.ofSeconds(5);
     private String responseTimeout = "none";
+    private boolean isService;
 
     /** @throws NoEquivalentException if the upstreams are not fixed, or the transport cannot be translated */
     UpstreamPool(CaddyDirective directive, CaddyPlaceholders placeholders, boolean isFastCgi) {
         this.directive = directive;
         this.placeholders = placeholders;
-        pool = new OutputMap().source(directive.entry());
+        pool = new OutputMap();
         if (isFastCgi) {
             pool.put("protocol", "fastcgi");
         }
@@ -54,7 +59,7 @@ final class UpstreamPool {
             transport.children().forEach(this::transport);
         }
         directive.children("read_timeout").forEach(this::transport);
-        if (addresses.size() > 1) {
+        if (addresses.size() > 1 || isService) {
             pool.put("policy", "random");
         }
     }
@@ -83,6 +88,10 @@ final class UpstreamPool {
 
     /** Headgate uses all addresses of an endpoint's name, as {@code dynamic a} does. */
     private void addDynamicUpstream(CaddyDirective source) {
+        if (source.arg(0).equals("srv")) {
+            addService(source);
+            return;
+        }
         if (!source.arg(0).equals("a")) {
             throw new NoEquivalentException("List a DNS name as an endpoint: Headgate uses all of its addresses.");
         }
@@ -99,6 +108,26 @@ final class UpstreamPool {
             throw source.invalid("it has no name. Is an environment variable missing?");
         }
         addUpstream(name + ":" + port);
+    }
+
+    private void addService(CaddyDirective source) {
+        Map<String, String> parts = new HashMap<>(Map.of("name", source.args().size() > 1 ? source.arg(1) : ""));
+        for (CaddyDirective option : source.children()) {
+            if (option.name().matches("service|proto|name")) {
+                parts.put(option.name(), option.arg(0));
+            } else {
+                option.entry().differs("Headgate resolves the name like that of any other endpoint.");
+            }
+        }
+        String prefix = parts.containsKey("service")
+                ? "_" + parts.get("service") + "._" + parts.getOrDefault("proto", "tcp") + "."
+                : "";
+        isService = true;
+        addresses.clear();
+        endpointSettings.clear();
+        add(placeholders.literal(prefix + parts.get("name")).replaceFirst("\\.$", ""));
+        source.entry()
+                .differs("Headgate follows the priorities and weights of the records, and uses no other upstream.");
     }
 
     private void add(String address) {
@@ -155,6 +184,13 @@ final class UpstreamPool {
                     option.unsupported("Headgate reuses connections. Lower the pool's timeouts.idle instead.");
                 } else {
                     pool.map("timeouts").put("idle", timeout(option));
+                }
+            }
+            case "proxy_protocol" -> {
+                if (pool.has("protocol")) {
+                    option.unsupported("Headgate sends a PROXY header only with HTTP/1.");
+                } else {
+                    pool.put("proxy-protocol", option.arg(0));
                 }
             }
             case "max_conns_per_host" -> limit("connections", option);
@@ -232,7 +268,10 @@ final class UpstreamPool {
             case "ip_hash", "client_ip_hash" -> pool.put("policy", "maglev");
             case "uri_hash" -> pool.put("policy", "maglev").put("hash", "path");
             case "header" -> pool.put("policy", "maglev").put("hash", "header:" + option.arg(1));
-            case "cookie" -> pool.map("persistence").put("cookie", option.args().size() > 1 ? option.arg(1) : "lb");
+            case "cookie" -> {
+                option.entry().differs("The cookie has Headgate's values, so existing sessions are balanced again.");
+                pool.map("persistence").put("cookie", option.args().size() > 1 ? option.arg(1) : "lb");
+            }
             case "weighted_round_robin" -> {
                 pool.remove("policy");
                 for (int i = 0; i < addresses.size(); i++) {
@@ -283,6 +322,14 @@ final class UpstreamPool {
     /** Returns the pool, after all options have been applied. */
     OutputMap settings() {
         OutputMap settings = pool.copy();
+        // Caddy has no limits of its own, and ejects an upstream only with fail_duration.
+        Stream.of("connections", "requests")
+                .filter(key -> !pool.map("limits").has(key))
+                .forEach(key -> settings.map("limits").put(key, LISTENER_CONNECTIONS));
+        if ((addresses.size() > 1 || isService)
+                && directive.children("fail_duration").isEmpty()) {
+            settings.put("ejection", "off");
+        }
         if (health.has("http") || health.has("port")) {
             Duration interval = min(checkInterval, MAX_CHECK_INTERVAL);
             settings.put("when-all-down", "refuse")
@@ -300,9 +347,11 @@ final class UpstreamPool {
             OutputMap more = endpointSettings.get(i);
             settings.add(
                     "endpoints",
-                    more.isEmpty()
-                            ? addresses.get(i)
-                            : OutputMap.of("address", addresses.get(i)).putAll(more));
+                    isService
+                            ? OutputMap.of("srv", addresses.get(i))
+                            : more.isEmpty()
+                                    ? addresses.get(i)
+                                    : OutputMap.of("address", addresses.get(i)).putAll(more));
         }
         return settings;
     }

@@ -5,7 +5,9 @@ import static java.util.stream.Collectors.joining;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
 import io.headgate.importer.caddy.syntax.CaddyValues;
 import io.headgate.importer.match.RequestCondition;
+import io.headgate.importer.match.SearchRegex;
 import io.headgate.importer.output.OutputMap;
+import io.headgate.importer.output.OutputTable;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
 import java.util.ArrayList;
@@ -27,6 +29,9 @@ public final class CaddyMatchers {
     private static final String HOST_NAME = "(\\*\\.)?[\\w.-]+";
     private static final Pattern HOST_COMPARISON = Pattern.compile("host}\\s*([=!]=|in)|[=!]=\\s*\\{[\\w.]*host}");
     private static final Pattern QUOTED_NAME = Pattern.compile("['\"]([\\w*-]+(?:\\.[\\w-]+)*)['\"]");
+
+    /** A longer list is written once, and not in every route that tests it. */
+    private static final int MAX_INLINE_NETWORKS = 32;
 
     private final CaddyRequest request;
     private final String name;
@@ -96,6 +101,16 @@ public final class CaddyMatchers {
         return patterns.size() == 1 && !patterns.getFirst().contains("{")
                 ? new PathGlob(patterns.getFirst()).known().start()
                 : "";
+    }
+
+    /** Returns the names of which the host must be one for a matcher to match, in lower case; none if any may do. */
+    public static List<String> requiredHosts(CaddyDirective definition) {
+        List<String> names = parts(definition).stream()
+                .filter(part -> part.name().equals("host"))
+                .flatMap(part -> part.args().stream())
+                .map(name -> name.toLowerCase(Locale.ROOT))
+                .toList();
+        return names.stream().allMatch(name -> name.matches("[\\w-]+(\\.[\\w-]+)*")) ? names : List.of();
     }
 
     /** Returns the patterns of the {@code path} matchers that are directly within a definition. */
@@ -168,13 +183,15 @@ public final class CaddyMatchers {
                         .toList()));
             case "protocol" -> protocol(matcher.arg(0));
             case "header" -> header(matcher.arg(0), literals(matcher.shifted().args()));
-            case "header_regexp" -> headerRegex(args.size() > 2 ? matcher.shifted() : matcher);
+            case "header_regexp" ->
+                headerRegex(args.size() > 2 ? args.getFirst() : name, args.size() > 2 ? matcher.shifted() : matcher);
             case "query" -> query(literals(args));
             case "vars" ->
                 values().isOneOf(
                                 variable(matcher.arg(0)),
                                 literals(matcher.shifted().args()));
-            case "vars_regexp" -> values().matches(variable(matcher.arg(args.size() > 2 ? 1 : 0)), args.getLast());
+            case "vars_regexp" ->
+                variableRegex(args.size() > 2 ? args.getFirst() : name, args.size() > 2 ? matcher.shifted() : matcher);
             case "remote_ip", "client_ip" -> client(matcher);
             case "not" -> !all(parts(matcher));
             case "file" -> file(matcher);
@@ -234,11 +251,31 @@ public final class CaddyMatchers {
                 "headers", lowerCase, values.isEmpty() ? ANY_VALUE : regex, /* isRegex= */ true));
     }
 
-    private boolean headerRegex(CaddyDirective matcher) {
+    private boolean headerRegex(String regexName, CaddyDirective matcher) {
         String field = request.unchangedHeader(matcher.arg(0));
-        String regex =
-                PathFacts.regex(matcher.arg(1), /* ignoreCase= */ false).whole().regex();
-        return headerHolds(new RequestCondition.FieldIs("headers", field, regex, /* isRegex= */ true));
+        SearchRegex regex = PathFacts.regex(matcher.arg(1), /* ignoreCase= */ false);
+        boolean matches = headerHolds(
+                new RequestCondition.FieldIs("headers", field, regex.whole().regex(), /* isRegex= */ true));
+        if (matches) {
+            request.matched(regexName, new CaddyRequest.RegexMatch(regex, variable("{header." + field + "}")));
+        }
+        return matches;
+    }
+
+    private boolean variableRegex(String regexName, CaddyDirective matcher) {
+        ValueTemplate value = variable(matcher.arg(0));
+        if (value.equals(request.rewrittenPath().template())) {
+            return request.pathMatchesRegex(regexName, matcher.arg(1));
+        }
+        boolean matches = values().matches(value, matcher.arg(1));
+        if (matches) {
+            request.matched(
+                    regexName,
+                    new CaddyRequest.RegexMatch(
+                            PathFacts.regex(matcher.arg(1), /* ignoreCase= */ false),
+                            values().asText(value).orElse(value)));
+        }
+        return matches;
     }
 
     private boolean headerHolds(RequestCondition.FieldIs condition) {
@@ -271,17 +308,22 @@ public final class CaddyMatchers {
 
     private boolean client(CaddyDirective matcher) {
         CaddyRequest.ClientSource source = request.origin().client();
-        if (source == CaddyRequest.ClientSource.UNTRANSLATED) {
+        boolean testsPeer = matcher.name().equals("remote_ip") && source != CaddyRequest.ClientSource.CONNECTION;
+        if (source == CaddyRequest.ClientSource.UNTRANSLATED && !testsPeer) {
             throw new NoEquivalentException("Headgate would test another address than Caddy. Use trusted_proxies"
                     + " static, and no client_ip_headers other than X-Forwarded-For.");
         }
-        if (matcher.name().equals("remote_ip") && source == CaddyRequest.ClientSource.TRUSTED_PROXIES) {
-            throw new NoEquivalentException("Behind trusted proxies, Headgate matches the client's address and not the"
-                    + " connection's. Use client_ip if that is what you mean.");
-        }
+
         List<String> networks = CaddyValues.networks(literals(matcher.args()));
         if (!networks.stream().allMatch(network -> network.matches("[\\p{XDigit}.:]+/\\d+"))) {
             throw new NoEquivalentException("Headgate needs addresses or networks without a zone.");
+        }
+        if (!networks.isEmpty() && (testsPeer || networks.size() > MAX_INLINE_NETWORKS)) {
+            var table = new OutputTable(ValueTemplate.variable(testsPeer ? "peer" : "client"))
+                    .match(OutputTable.Match.NETWORK);
+            networks.forEach(network -> table.entry(network, ValueTemplate.literal("1")));
+            return request.facts()
+                    .holdsForText(request.facts().lookUp(name, table.build().source(matcher.entry())), "1");
         }
         return !networks.isEmpty() && holds(new RequestCondition.ClientIn(networks));
     }

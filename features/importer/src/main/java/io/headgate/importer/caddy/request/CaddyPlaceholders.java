@@ -3,11 +3,18 @@ package io.headgate.importer.caddy.request;
 import static java.util.Map.entry;
 
 import io.headgate.importer.caddy.syntax.CaddyDirective;
+import io.headgate.importer.match.SearchRegex;
+import io.headgate.importer.output.OutputMap;
+import io.headgate.importer.output.OutputTable;
 import io.headgate.importer.output.ValueTemplate;
+import io.headgate.importer.output.WholeRegex;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,6 +27,9 @@ public final class CaddyPlaceholders {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\\\([{}])|\\{([?%]?[A-Za-z][\\w.?-]*)}");
 
     private static final Pattern USER = Pattern.compile("(?<!\\\\)\\{http\\.auth\\.user\\.id}");
+
+    /** A dollar sign or a reference to a group, in a replacement of Go's package regexp. */
+    private static final Pattern GROUP = Pattern.compile("\\$(?:\\$|(\\w+)|\\{(\\w+)})");
 
     /** The names that Caddy defines, in full or as shorthands. */
     private static final Pattern DEFINED = Pattern.compile(
@@ -112,6 +122,41 @@ public final class CaddyPlaceholders {
         });
     }
 
+    /** Returns the template for the replacement of a match, in which the variables 1 to 9 are its groups. */
+    public ValueTemplate replacement(String text, WholeRegex regex) {
+        return withGroups(text, regex, part -> {
+            ValueTemplate value = headerValue(escapeUndefined(part));
+            if (PathFacts.usesGroups(OutputMap.of("value", value))) {
+                throw new NoEquivalentException("A replacement cannot use parts of the path.");
+            }
+            return value;
+        });
+    }
+
+    private static ValueTemplate withGroups(String text, WholeRegex regex, Function<String, ValueTemplate> between) {
+        ValueTemplate result = ValueTemplate.EMPTY;
+        int end = 0;
+        for (MatchResult reference : GROUP.matcher(text).results().toList()) {
+            result = result.plus(between.apply(text.substring(end, reference.start())));
+            end = reference.end();
+            String name = reference.group(1) == null ? reference.group(2) : reference.group(1);
+            if (name == null) {
+                result = result.plus("$");
+                continue;
+            }
+            int number = name.matches("\\d{1,3}")
+                    ? Integer.parseInt(name)
+                    : regex.names().getOrDefault(name, Integer.MAX_VALUE);
+            if (number <= regex.groups()) {
+                if (number < 1 || number > 9) {
+                    throw new NoEquivalentException("Headgate has the groups 1 to 9 of an expression.");
+                }
+                result = result.plus(ValueTemplate.variable(String.valueOf(number)));
+            }
+        }
+        return result.plus(between.apply(text.substring(end)));
+    }
+
     /** Returns a value that must be the same for all requests. */
     public String literal(String text) {
         if (text.indexOf('{') < 0 && text.indexOf('}') < 0) {
@@ -157,12 +202,14 @@ public final class CaddyPlaceholders {
     }
 
     private ValueTemplate value(String fullName, int depth) {
-        Optional<CaddyDirective> map = request.map("{" + fullName + "}");
+        Optional<CaddyRequest.MapDirective> map = request.map("{" + fullName + "}");
         if (map.isPresent()) {
             if (depth >= MAX_DEPTH) {
                 throw missing(fullName);
             }
-            return lookUp(map.get(), "{" + fullName + "}", depth + 1);
+            CaddyDirective directive = map.get().directive();
+            return (map.get().isRunTime() ? asMap(directive, fullName, depth + 1) : Optional.<ValueTemplate>empty())
+                    .orElseGet(() -> lookUp(directive, "{" + fullName + "}", depth + 1));
         }
         String name = SHORTHANDS.stream()
                 .filter(shorthand -> fullName.startsWith(shorthand.getKey()))
@@ -193,6 +240,9 @@ public final class CaddyPlaceholders {
             case "tls_client_subject", "tls_client_issuer", "tls_client_fingerprint" ->
                 clientCertificate(name, name.substring("tls_client_".length()));
             case "tls_client_certificate_der_base64" -> clientCertificate(name, "der");
+            case "time.now.unix" -> request.facts().group("unix-time", ValueTemplate.variable("time"), "([0-9]+).*", 1);
+            case "file", "path.file" -> pathPart("file", ".*/([^/]*)");
+            case "dir", "path.dir" -> pathPart("dir", "(.*/)[^/]*");
             case "remote" -> expand("{remote_host}:{remote_port}", depth);
             case "err.status_code" -> ValueTemplate.literal(String.valueOf(request.errorStatus()));
             case "err.status_text" -> ValueTemplate.literal(STATUS_TEXTS.getOrDefault(request.errorStatus(), ""));
@@ -206,6 +256,44 @@ public final class CaddyPlaceholders {
             throw missing(placeholder);
         }
         return ValueTemplate.variable("client-certificate." + field);
+    }
+
+    /** Declares one output of a {@code map}, unless Headgate's maps cannot read its source or produce its values. */
+    private Optional<ValueTemplate> asMap(CaddyDirective map, String name, int depth) {
+        Optional<ValueTemplate> key = new ValueConditions(request).asText(expand(map.arg(0), depth));
+        if (key.isEmpty()
+                || (key.get().isLiteral()
+                        && map.children().stream()
+                                .flatMap(row -> row.args().stream())
+                                .noneMatch(GROUP.asPredicate()))) {
+            return Optional.empty();
+        }
+        int column = map.args().lastIndexOf("{" + name + "}") - 1;
+        var table = new OutputTable(key.get());
+        List<Pattern> earlier = new ArrayList<>();
+        for (CaddyDirective row : map.children()) {
+            String output = column < row.args().size() ? row.arg(column) : "-";
+            if (output.equals("-")) {
+                continue;
+            }
+            if (row.name().startsWith("~")) {
+                SearchRegex regex = PathFacts.regex(row.name().substring(1), /* ignoreCase= */ false);
+                earlier.add(Pattern.compile(regex.whole().regex()));
+                table.pattern(regex.whole().regex(), withGroups(output, regex.whole(), ValueTemplate::literal));
+                continue;
+            }
+            ValueTemplate value = expand(output, depth);
+            if (value.toString().matches("(?s).*\\$\\{(path|[1-9]|request-id)}.*")) {
+                return Optional.empty();
+            }
+            if (row.name().equals("default")) {
+                table.otherwise(value);
+            } else if (earlier.stream()
+                    .noneMatch(regex -> regex.matcher(row.name()).matches())) {
+                table.entry(row.name(), value);
+            }
+        }
+        return Optional.of(request.facts().lookUp(name, table.build().source(map.entry())));
     }
 
     /** Returns the output of the first case of a {@code map} that matches and has one, or else the default. */
@@ -252,7 +340,13 @@ public final class CaddyPlaceholders {
                         key.equalsIgnoreCase("host") ? "authority" : "header." + request.unchangedHeader(key));
             case "cookie", "query" -> ValueTemplate.variable(name);
             case "re" -> group(key);
-            case "labels" -> ValueTemplate.literal(label(key));
+            case "path" -> {
+                if (!key.matches("\\d")) {
+                    throw missing(name);
+                }
+                yield pathPart("segment-" + key, "/[^/]*".repeat(Integer.parseInt(key)) + "/([^/]*)(?:/.*)?");
+            }
+            case "labels" -> label(key);
             case "vars" -> {
                 if (depth >= MAX_DEPTH) {
                     throw missing(name);
@@ -268,7 +362,7 @@ public final class CaddyPlaceholders {
         int dot = key.lastIndexOf('.');
         CaddyRequest.RegexMatch match = request.regexMatches().get(dot < 0 ? "" : key.substring(0, dot));
         if (match == null) {
-            throw new NoEquivalentException("Only the groups of a path_regexp are variables in Headgate.");
+            throw new NoEquivalentException("No regular expression of a matcher defines {re." + key + "} here.");
         }
         String group = key.substring(dot + 1);
         int number = group.matches("\\d")
@@ -277,24 +371,38 @@ public final class CaddyPlaceholders {
         if (number < 1 || number > Math.min(9, match.regex().whole().groups())) {
             throw missing("re." + key);
         }
-        if (match.groups() != null) {
-            return ValueTemplate.literal(match.groups().get(number - 1));
+        ValueTemplate text = match.text();
+        if (text != null) {
+            return text.isLiteral()
+                    ? ValueTemplate.literal(match.regex().groups(text.text()).get(number - 1))
+                    : request.facts()
+                            .group("group-" + key, text, match.regex().whole().regex(), number);
         }
         request.facts().capture(match.regex());
         return ValueTemplate.variable(String.valueOf(number));
     }
 
+    private ValueTemplate pathPart(String name, String regex) {
+        return request.facts().group(name, request.rewrittenPath().asText(request.facts()), regex, 1);
+    }
+
     /** Labels of the host name count from its end. */
-    private String label(String index) {
-        List<String> labels =
-                Arrays.asList(request.origin().host().split("\\.")).reversed();
-        String label = index.matches("\\d") && Integer.parseInt(index) < labels.size()
-                ? labels.get(Integer.parseInt(index))
-                : "*";
-        if (label.equals("*")) {
+    private ValueTemplate label(String index) {
+        if (!index.matches("\\d")) {
             throw missing("labels." + index);
         }
-        return label;
+        List<String> labels =
+                Arrays.asList(request.origin().host().split("\\.")).reversed();
+        int number = Integer.parseInt(index);
+        if (request.origin().hasFixedHost() || number < labels.size() - 1) {
+            return ValueTemplate.literal(number < labels.size() ? labels.get(number) : "");
+        }
+        return request.facts()
+                .group(
+                        "label-" + index,
+                        ValueTemplate.variable("host"),
+                        "(?:.*\\.)?([^.]+)" + "\\.[^.]+".repeat(number),
+                        1);
     }
 
     private static NoEquivalentException missing(String name) {

@@ -44,14 +44,21 @@ public final class CaddyRequest {
         UNTRANSLATED
     }
 
-    /** A {@code path_regexp} that has matched. The groups are known if the path was literal. */
-    record RegexMatch(SearchRegex regex, @Nullable List<String> groups) {}
+    /**
+     * A regular expression that has matched.
+     *
+     * @param text what it has matched; null for the client's path
+     */
+    record RegexMatch(SearchRegex regex, @Nullable ValueTemplate text) {}
+
+    /** @param isRunTime whether its placeholders are never needed at import time, so that it can become a map */
+    record MapDirective(CaddyDirective directive, boolean isRunTime) {}
 
     private final Origin origin;
     private final PathFacts facts;
     private final Map<String, String> variables = new HashMap<>();
     private final Map<String, RegexMatch> regexMatches = new HashMap<>();
-    private final Map<String, CaddyDirective> maps = new HashMap<>();
+    private final Map<String, MapDirective> maps = new HashMap<>();
     private final Map<FileMatcher, Boolean> files = new HashMap<>();
     private final Set<String> changedHeaders = new HashSet<>();
     private RewrittenPath path = RewrittenPath.ORIGINAL;
@@ -66,7 +73,11 @@ public final class CaddyRequest {
     }
 
     public CaddyRequest copy() {
-        var copy = new CaddyRequest(origin, facts);
+        return copy(facts);
+    }
+
+    CaddyRequest copy(PathFacts otherFacts) {
+        var copy = new CaddyRequest(origin, otherFacts);
         copy.variables.putAll(variables);
         copy.regexMatches.putAll(regexMatches);
         copy.maps.putAll(maps);
@@ -109,12 +120,12 @@ public final class CaddyRequest {
     }
 
     /** Applies the directive {@code map}. Like Caddy, it looks up a value only when a placeholder is used. */
-    public void addMap(CaddyDirective map) {
-        map.shifted().args().forEach(placeholder -> maps.put(placeholder, map));
+    public void addMap(CaddyDirective map, boolean isRunTime) {
+        map.shifted().args().forEach(placeholder -> maps.put(placeholder, new MapDirective(map, isRunTime)));
     }
 
     /** Returns the {@code map} that defines a placeholder, given with its braces. */
-    Optional<CaddyDirective> map(String placeholder) {
+    Optional<MapDirective> map(String placeholder) {
         return Optional.ofNullable(maps.get(placeholder));
     }
 
@@ -227,20 +238,29 @@ public final class CaddyRequest {
 
     /** Whether a {@code path_regexp} matches the present path. Its groups then become {@code {re.NAME.1}} and so on. */
     public boolean pathMatchesRegex(String name, String source) {
-        RegexMatch match;
-        if (path.template().isLiteral()) {
-            SearchRegex regex = PathFacts.regex(source, /* ignoreCase= */ false);
-            String text = path.template().text();
-            match = text.matches(regex.whole().regex()) ? new RegexMatch(regex, regex.groups(text)) : null;
-        } else {
-            SearchRegex regex = path.traceBack(source);
-            match = facts.matches(regex) ? new RegexMatch(regex, null) : null;
+        Optional<RegexMatch> match = searchPath(source);
+        match.ifPresent(found -> matched(name, found));
+        return match.isPresent();
+    }
+
+    Optional<RegexMatch> searchPath(String source) {
+        if (path.cannotEndLike(source)) {
+            return Optional.empty();
         }
-        if (match != null) {
-            regexMatches.put(name, match);
-            regexMatches.put("", match);
+        Optional<SearchRegex> traced = path.template().isLiteral() ? Optional.empty() : path.traceBack(source);
+        if (traced.isPresent()) {
+            return traced.filter(facts::matches).map(regex -> new RegexMatch(regex, null));
         }
-        return match != null;
+        SearchRegex regex = PathFacts.regex(source, /* ignoreCase= */ false);
+        String whole = regex.whole().regex();
+        ValueTemplate text = path.asText(facts);
+        boolean matches = text.isLiteral() ? text.text().matches(whole) : facts.holdsForText(text, whole);
+        return matches ? Optional.of(new RegexMatch(regex, text)) : Optional.empty();
+    }
+
+    void matched(String name, RegexMatch match) {
+        regexMatches.put(name, match);
+        regexMatches.put("", match);
     }
 
     /** Returns the test for a candidate of {@code try_files} below a root. */

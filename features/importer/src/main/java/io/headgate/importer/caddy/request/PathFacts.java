@@ -8,13 +8,19 @@ import io.headgate.importer.match.KnownText;
 import io.headgate.importer.match.RequestCondition;
 import io.headgate.importer.match.SearchRegex;
 import io.headgate.importer.match.Truth;
+import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
+import io.headgate.importer.output.OutputTable;
+import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,8 +32,13 @@ public final class PathFacts {
     /** The most characters of patterns in one expression, which leaves room for escapes within the length limit. */
     private static final int MAX_JOINED_CHARACTERS = 400;
 
+    /** The most ways through a matcher that {@link #cases} tries. */
+    private static final int MAX_TRIALS = 32;
+
     /** The patterns that the runs of a site have tested. */
     private static final class Patterns {
+        final OutputConfig output;
+
         /** The alternatives that each condition stands for. */
         final Map<RequestCondition, List<PathGlob>> meanings = new HashMap<>();
 
@@ -35,6 +46,10 @@ public final class PathFacts {
 
         /** By the literal start of a pattern, which a path must have for that pattern to rule it out. */
         final Map<String, List<Map.Entry<PathGlob, RequestCondition>>> byStart = new HashMap<>();
+
+        Patterns(OutputConfig output) {
+            this.output = output;
+        }
 
         RequestCondition conditionFor(List<PathGlob> globs) {
             return conditions.computeIfAbsent(globs, _ -> {
@@ -53,6 +68,9 @@ public final class PathFacts {
     private KnownText known = new KnownText("/", /* isComplete= */ false);
     private @Nullable RequestCondition capturing;
 
+    /** In a trial of {@link #cases}, the results that conditions are assumed to have, in the order of their tests. */
+    private @Nullable Map<RequestCondition, Boolean> assumed;
+
     private PathFacts(BranchExplorer run, Patterns patterns) {
         this.run = run;
         this.patterns = patterns;
@@ -69,8 +87,9 @@ public final class PathFacts {
      *
      * @param translation returns the action and filters for the requests of one run
      */
-    public static List<ConditionalRoute> explore(BranchExplorer start, Function<PathFacts, OutputMap> translation) {
-        var patterns = new Patterns();
+    public static List<ConditionalRoute> explore(
+            BranchExplorer start, OutputConfig output, Function<PathFacts, OutputMap> translation) {
+        var patterns = new Patterns(output);
         List<ConditionalRoute> routes = start.explore(List.of(), run -> {
             var facts = new PathFacts(run, patterns);
             OutputMap body = translation.apply(facts);
@@ -108,7 +127,69 @@ public final class PathFacts {
 
     /** Whether a condition that is not about the path holds. */
     boolean holds(RequestCondition condition) {
-        return run.holds(condition);
+        if (assumed == null) {
+            return run.holds(condition);
+        }
+        return run.holding().contains(condition)
+                || (!run.fails(condition) && assumed.computeIfAbsent(condition, _ -> true));
+    }
+
+    /**
+     * Tries a test with each combination of the conditions that it needs, without splitting the run.
+     *
+     * @return the values of {@code match} under which it holds, which exclude each other; nothing if they are too many
+     */
+    Optional<List<OutputMap>> cases(Predicate<PathFacts> test) {
+        List<OutputMap> cases = new ArrayList<>();
+        var results = new LinkedHashMap<RequestCondition, Boolean>();
+        for (int trials = 0; trials < MAX_TRIALS; trials++) {
+            var trial = new PathFacts(run, patterns);
+            trial.holding.addAll(holding);
+            trial.known = known;
+            trial.capturing = capturing;
+            trial.assumed = results;
+            if (test.test(trial)) {
+                List<RequestCondition> conditions = results.entrySet().stream()
+                        .map(each -> each.getValue() ? each.getKey() : new RequestCondition.Unless(each.getKey()))
+                        .toList();
+                cases.add(new ConditionalRoute(conditions, null, new OutputMap()).match());
+            }
+            while (!results.isEmpty() && !results.lastEntry().getValue()) {
+                results.pollLastEntry();
+            }
+            if (results.isEmpty()) {
+                return cases.size() > 1 && cases.stream().anyMatch(OutputMap::isEmpty)
+                        ? Optional.empty()
+                        : Optional.of(cases);
+            }
+            results.put(results.lastEntry().getKey(), false);
+        }
+        return Optional.empty();
+    }
+
+    /** Whether a regular expression matches the whole of a text. */
+    boolean holdsForText(ValueTemplate text, String whole) {
+        return holds(new RequestCondition.KeyIs(
+                "text", OutputMap.of("template", text.toString()).put("regex", whole)));
+    }
+
+    /** Declares a map, and returns its variable. */
+    ValueTemplate lookUp(String name, OutputMap table) {
+        return patterns.output.addMap(name, table);
+    }
+
+    /** Returns a group of an expression that matches the whole of a text. */
+    ValueTemplate group(String name, ValueTemplate text, String whole, int number) {
+        return lookUp(
+                name,
+                new OutputTable(text)
+                        .pattern(whole, ValueTemplate.variable(String.valueOf(number)))
+                        .build());
+    }
+
+    /** Returns the expression whose groups are the variables of the route. */
+    Optional<SearchRegex> captured() {
+        return capturing instanceof RequestCondition.PathMatches(var regex) ? Optional.of(regex) : Optional.empty();
     }
 
     /** Whether a condition holds for one of the values of a header. */
@@ -160,7 +241,7 @@ public final class PathFacts {
     }
 
     private boolean test(List<PathGlob> globs) {
-        if (globs.isEmpty() || !run.holds(patterns.conditionFor(List.copyOf(globs)))) {
+        if (globs.isEmpty() || !holds(patterns.conditionFor(List.copyOf(globs)))) {
             return false;
         }
         learn(globs);
@@ -200,7 +281,7 @@ public final class PathFacts {
     /** Whether a regular expression matches. */
     boolean matches(SearchRegex regex) {
         String start = new PathGlob(regex.literalStart()).pattern();
-        if (!isPossible(new PathGlob(start + "*")) || !run.holds(new RequestCondition.PathMatches(regex))) {
+        if (!isPossible(new PathGlob(start + "*")) || !holds(new RequestCondition.PathMatches(regex))) {
             return false;
         }
         learn(new KnownText(start, /* isComplete= */ false));

@@ -3,21 +3,30 @@ package io.headgate.importer.caddy.request;
 import io.headgate.importer.match.KnownText;
 import io.headgate.importer.match.SearchRegex;
 import io.headgate.importer.match.Truth;
+import io.headgate.importer.output.OutputTable;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
- * The path of a request after the rewrites so far. Matchers can be traced back to the client's path as long as the
- * rewrites have only removed and added prefixes. Immutable.
+ * The path of a request after the rewrites so far. A matcher is traced back to the client's path if the
+ * rewrites have only removed and added prefixes, and otherwise tests the new path as a text. Immutable.
  *
  * @param template the path, in which {@link #REST} stands for the client's path without {@code stripped}
  * @param stripped a prefix of the client's path, in lower case
  */
 record RewrittenPath(ValueTemplate template, String stripped) {
+    /** An expression that ends with a text, or with a group of texts. */
+    private static final Pattern LITERAL_END = Pattern.compile(
+            "((?:\\\\.|[^\\\\])*?)(?:(%1$s)|\\((?:\\?:)?(%1$s(?:\\|%1$s)*)\\))".formatted("(?:[\\w/-]|\\\\[./-])++"));
+
     static final String REST = "path";
     static final RewrittenPath ORIGINAL = new RewrittenPath(ValueTemplate.variable(REST), "");
 
@@ -38,6 +47,7 @@ record RewrittenPath(ValueTemplate template, String stripped) {
     /** Whether any of the patterns of a {@code path} matcher matches. */
     boolean matches(List<String> patterns, PathFacts facts) {
         List<PathGlob> onOriginal = new ArrayList<>();
+        List<String> onText = new ArrayList<>();
         for (String pattern : patterns) {
             var glob = new PathGlob(pattern);
             Truth truth = glob.matches(KnownText.of(template));
@@ -45,10 +55,47 @@ record RewrittenPath(ValueTemplate template, String stripped) {
                 return true;
             }
             if (truth == Truth.DEPENDS && endsLike(glob) == Truth.DEPENDS) {
-                onOriginal.addAll(traceBack(glob));
+                traceBack(glob).ifPresentOrElse(onOriginal::addAll, () -> onText.add(glob.regex()));
             }
         }
-        return facts.matches(onOriginal);
+        return facts.matches(onOriginal)
+                || (!onText.isEmpty() && facts.holdsForText(asText(facts), "(?is)" + String.join("|", onText)));
+    }
+
+    /** Returns the path as Caddy's matchers see it, decoded and without repeated slashes, for a text condition. */
+    ValueTemplate asText(PathFacts facts) {
+        ValueTemplate decoded = ValueTemplate.variable("decoded-path");
+        ValueTemplate text = template.replace(name -> {
+            if (name.equals(REST)) {
+                return stripped.isEmpty()
+                        ? decoded
+                        : facts.group("rest", decoded, "(?is)" + WholeRegex.quote(stripped) + "(.*)", 1);
+            }
+            if (name.matches("[1-9]")) {
+                return facts.group(
+                        "path-group",
+                        decoded,
+                        facts.captured()
+                                .orElseThrow(RewrittenPath::untraceable)
+                                .whole()
+                                .regex(),
+                        Integer.parseInt(name));
+            }
+            if (!name.matches("host|map\\..*")) {
+                throw untraceable();
+            }
+            return ValueTemplate.variable(name);
+        });
+        if (!text.toString().matches("(?s).*(}/|/\\$\\{).*")) {
+            return text;
+        }
+        ValueTemplate merged = ValueTemplate.variable("1").plus("/").plus(ValueTemplate.variable("2"));
+        return facts.lookUp(
+                "path",
+                new OutputTable(text)
+                        .pattern("(?s)(.*?)//+(.*)", merged)
+                        .otherwise(text)
+                        .build());
     }
 
     /** Decides a suffix pattern, or rules out an exact one, by the literal text at the end of the template. */
@@ -65,23 +112,19 @@ record RewrittenPath(ValueTemplate template, String stripped) {
     }
 
     /** Returns the patterns for the client's paths that are rewritten to one that matches. */
-    private List<PathGlob> traceBack(PathGlob glob) {
+    private Optional<List<PathGlob>> traceBack(PathGlob glob) {
         String added = template.text().toLowerCase(Locale.ROOT);
         if (isTraceable() && glob.pattern().matches("\\*[^*]*\\*?")) {
-            return List.of(glob);
+            return Optional.of(List.of(glob));
         }
         if (isTraceable() && glob.pattern().startsWith(added)) {
-            return List.of(new PathGlob(stripped + glob.pattern().substring(added.length())));
+            return Optional.of(List.of(new PathGlob(stripped + glob.pattern().substring(added.length()))));
         }
-        if (template.parts().getLast() instanceof ValueTemplate.Literal(var end)
-                && template.equals(ORIGINAL.template.plus(end))) {
-            return traceBack(glob, end.toLowerCase(Locale.ROOT));
-        }
-        throw untraceable();
+        return suffix().flatMap(end -> traceBack(glob, end));
     }
 
     /** Traces a pattern back over a suffix that was added, as by <code>try_files {path}.html</code>. */
-    private List<PathGlob> traceBack(PathGlob glob, String suffix) {
+    private Optional<List<PathGlob>> traceBack(PathGlob glob, String suffix) {
         String start = glob.known().start();
         List<PathGlob> globs = new ArrayList<>();
         if (glob.isPrefix()) {
@@ -91,25 +134,79 @@ record RewrittenPath(ValueTemplate template, String stripped) {
                     globs.add(new PathGlob(stripped + start.substring(0, start.length() - length)));
                 }
             }
+        } else if (glob.pattern().matches("\\*[^*?\\[]+\\*")) {
+            String text = glob.pattern().replace("*", "");
+            globs.add(suffix.contains(text) ? new PathGlob("/*") : glob);
+            overlaps(text, suffix).stream()
+                    .filter(before -> !before.isEmpty())
+                    .forEach(before -> globs.add(new PathGlob("*" + before)));
         } else if (glob.known().isComplete() && start.endsWith(suffix)) {
             globs.add(new PathGlob(stripped + start.substring(0, start.length() - suffix.length())));
         } else {
-            throw untraceable();
+            return Optional.empty();
         }
-        return globs;
+        return Optional.of(globs);
     }
 
     /** Returns the expression that tests the client's path as the given one tests this path. */
-    SearchRegex traceBack(String regex) {
+    Optional<SearchRegex> traceBack(String regex) {
         if (equals(ORIGINAL)) {
-            return PathFacts.regex(regex, /* ignoreCase= */ false);
+            return Optional.of(PathFacts.regex(regex, /* ignoreCase= */ false));
         }
-        if (!template.equals(ORIGINAL.template) || regex.matches(".*[|()]\\^.*")) {
-            throw untraceable();
+        if (!(template.equals(ORIGINAL.template) || ignoresSuffix(regex)) || regex.matches(".*[|()]\\^.*")) {
+            return Optional.empty();
+        }
+        if (stripped.isEmpty()) {
+            return Optional.of(PathFacts.regex(regex, /* ignoreCase= */ false));
         }
         String prefix = "^(?i:" + WholeRegex.quote(stripped) + ")";
         String rest = regex.startsWith("^") ? regex.substring(1) : ".*?(?:" + regex + ")";
-        return PathFacts.regex(prefix + rest, /* ignoreCase= */ false);
+        return Optional.of(PathFacts.regex(prefix + rest, /* ignoreCase= */ false));
+    }
+
+    /** Returns the text that was added behind the client's path, in lower case, if that is all that was added. */
+    private Optional<String> suffix() {
+        return template.parts().getLast() instanceof ValueTemplate.Literal(var end)
+                        && template.equals(ORIGINAL.template.plus(end))
+                ? Optional.of(end.toLowerCase(Locale.ROOT))
+                : Optional.empty();
+    }
+
+    /** Whether no match of an expression can end in the {@linkplain #suffix suffix}, so that it makes no difference. */
+    private boolean ignoresSuffix(String regex) {
+        List<String> ends = literalEnds(regex);
+        return !ends.isEmpty()
+                && suffix().filter(suffix -> ends.stream()
+                                .noneMatch(end -> suffix.contains(end)
+                                        || !overlaps(end, suffix).isEmpty()
+                                        || !overlaps(end, suffix.substring(1)).isEmpty()))
+                        .isPresent();
+    }
+
+    /** Whether an expression requires an end that the path does not have. */
+    boolean cannotEndLike(String regex) {
+        List<String> ends = regex.endsWith("$") ? literalEnds(regex.substring(0, regex.length() - 1)) : List.of();
+        return !ends.isEmpty() && ends.stream().allMatch(end -> endsLike(new PathGlob("*" + end)) == Truth.NEVER);
+    }
+
+    /** Returns texts of which every match of an expression ends with one, in lower case; none if that is not known. */
+    private static List<String> literalEnds(String regex) {
+        Matcher form = LITERAL_END.matcher(regex);
+        if (!form.matches()
+                || form.group(1).replaceAll("\\\\.|\\([^()]*\\)", "").matches(".*[|()$].*")
+                || regex.matches(".*\\(\\?[=!<].*")) {
+            return List.of();
+        }
+        String ends = Objects.requireNonNullElse(form.group(2), form.group(3));
+        return List.of(ends.replace("\\", "").toLowerCase(Locale.ROOT).split("\\|", -1));
+    }
+
+    /** Returns the starts of a text, without the rest with which a suffix begins. */
+    private static List<String> overlaps(String text, String suffix) {
+        return IntStream.range(0, text.length())
+                .filter(length -> suffix.startsWith(text.substring(length)))
+                .mapToObj(length -> text.substring(0, length))
+                .toList();
     }
 
     /** Returns the path without a prefix, if it has it. */
@@ -118,6 +215,13 @@ record RewrittenPath(ValueTemplate template, String stripped) {
             return Optional.empty();
         }
         String added = template.text();
+        if (prefix.length() > added.length()
+                && !template.toString()
+                        .startsWith(ValueTemplate.literal(added)
+                                .plus(ORIGINAL.template)
+                                .toString())) {
+            throw untraceable();
+        }
         List<ValueTemplate.Part> parts = new ArrayList<>(template.parts());
         if (!added.isEmpty()) {
             parts.set(0, new ValueTemplate.Literal(added.substring(Math.min(prefix.length(), added.length()))));

@@ -3,14 +3,13 @@ package io.headgate.importer.caddy.request;
 import static java.util.stream.Collectors.joining;
 
 import io.headgate.importer.match.RequestCondition.FieldIs;
-import io.headgate.importer.match.RequestCondition.KeyIs;
 import io.headgate.importer.match.RequestCondition.MethodIn;
 import io.headgate.importer.match.SearchRegex;
-import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -26,7 +25,7 @@ final class ValueConditions {
 
     /** The variables of {@code match.text} that always have the value of their placeholder. */
     private static final Pattern SAME_AS_CADDYS = Pattern.compile(
-            "(header|cookie)\\..*|authority|method|peer|port|uri|\\??query|client-certificate\\.(fingerprint|der)");
+            "(header|cookie|map)\\..*|authority|method|peer|port|uri|\\??query|client-certificate\\.(fingerprint|der)");
 
     /** Regular expressions whose alternatives are each one whole attribute, or plain text within one. */
     private static final Pattern ONE_ATTRIBUTE = Pattern.compile(
@@ -58,7 +57,7 @@ final class ValueConditions {
             return value.text().matches(whole);
         }
         if (value.equals(request.rewrittenPath().template())) {
-            return request.facts().matches(request.rewrittenPath().traceBack(search));
+            return request.searchPath(search).isPresent();
         }
         String name = value.parts().size() == 1 && value.parts().getFirst() instanceof ValueTemplate.Variable(var only)
                 ? only
@@ -74,7 +73,7 @@ final class ValueConditions {
                 if (!ONE_ATTRIBUTE.matcher(search).matches()) {
                     throw untestable(value);
                 }
-                yield holdsForText(value, whole);
+                yield request.facts().holdsForText(value, whole);
             }
             default -> textMatches(value, whole);
         };
@@ -127,19 +126,28 @@ final class ValueConditions {
     }
 
     private boolean textMatches(ValueTemplate value, String whole) {
-        for (ValueTemplate.Part part : value.parts()) {
-            if (part instanceof ValueTemplate.Variable(var name)
-                    && !SAME_AS_CADDYS.matcher(name).matches()) {
-                throw untestable(value);
-            }
-        }
-        return holdsForText(value, whole);
+        ValueTemplate text = asText(value).orElseThrow(() -> untestable(value));
+        return text.isLiteral() ? text.text().matches(whole) : request.facts().holdsForText(text, whole);
     }
 
-    private boolean holdsForText(ValueTemplate value, String whole) {
-        return request.facts()
-                .holds(new KeyIs(
-                        "text", OutputMap.of("template", value.toString()).put("regex", whole)));
+    /** Returns a value in the variables that a text condition or the key of a map needs for it. */
+    Optional<ValueTemplate> asText(ValueTemplate value) {
+        if (value.equals(request.rewrittenPath().template())) {
+            return Optional.of(request.rewrittenPath().asText(request.facts()));
+        }
+        CaddyRequest.Origin origin = request.origin();
+        ValueTemplate text = value.replace(name -> switch (name) {
+            case "host" -> origin.hasFixedHost() ? ValueTemplate.literal(origin.host()) : HOST;
+            case "scheme" -> ValueTemplate.literal(origin.isTls() ? "https" : "http");
+            case RewrittenPath.REST ->
+                new RewrittenPath(CaddyRequest.PATH, request.rewrittenPath().stripped()).asText(request.facts());
+            default -> ValueTemplate.variable(name);
+        });
+        boolean isSame = text.parts().stream()
+                .allMatch(part -> !(part instanceof ValueTemplate.Variable(var name))
+                        || SAME_AS_CADDYS.matcher(name).matches()
+                        || name.matches("host|decoded-path"));
+        return isSame ? Optional.of(text) : Optional.empty();
     }
 
     private static NoEquivalentException untestable(ValueTemplate value) {

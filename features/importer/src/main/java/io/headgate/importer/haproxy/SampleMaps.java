@@ -1,0 +1,214 @@
+package io.headgate.importer.haproxy;
+
+import io.headgate.importer.haproxy.AclCondition.Subject;
+import io.headgate.importer.haproxy.AclCondition.ValueTest;
+import io.headgate.importer.haproxy.AclPattern.Mode;
+import io.headgate.importer.output.OutputConfig;
+import io.headgate.importer.output.OutputMap;
+import io.headgate.importer.output.OutputTable;
+import io.headgate.importer.output.ValueTemplate;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/** Turns map files, and the long lists of ACLs, into {@code maps}. Confined to one import. */
+final class SampleMaps {
+    /** A converter such as {@code map_beg(FILE,DEFAULT)}. */
+    static final Pattern CONVERTER =
+            Pattern.compile("map(?:_(str|beg|end|sub|dir|dom|reg|ip)(?:_(?:str|int|ip))?)?\\(([^,)]+)(?:,([^)]*))?\\)");
+
+    /** A longer list is written once, and looked up in constant time. */
+    static final int MAX_INLINE_PATTERNS = 32;
+
+    /** The start of the names of the maps that yield the edited {@code Host}, which conditions can test. */
+    static final String REPLACED_HOST = "host-replaced";
+
+    private static final Pattern REFERENCE = Pattern.compile("\\$\\{map\\.([\\w-]+)}");
+    private static final ValueTemplate LISTED = ValueTemplate.literal("1");
+
+    private record Use(FetchedSample key, String converter) {}
+
+    private final OutputConfig output;
+    private final Set<String> mapsOfClients = new HashSet<>();
+    private final Map<Use, FetchedSample> lookups = new HashMap<>();
+    private final Map<ValueTest, AclCondition> lists = new HashMap<>();
+
+    SampleMaps(OutputConfig output) {
+        this.output = output;
+    }
+
+    /** Returns the keys and values of a map file, in its order. */
+    static List<Map.Entry<String, String>> entries(List<String> lines) {
+        return lines.stream()
+                .map(line -> line.split("\\s+", 2))
+                .filter(words -> words.length == 2)
+                .map(words -> Map.entry(words[0], words[1]))
+                .toList();
+    }
+
+    /** Applies a converter that {@link #CONVERTER} has matched. */
+    FetchedSample lookUp(FetchedSample key, MatchResult converter, HaproxyFile file, HaproxyDirective line) {
+        Optional<List<String>> lines = file.lines(converter.group(2), line);
+        if (lines.isEmpty()) {
+            return new FetchedSample.Unavailable(converter.group(2) + " is not on this machine.");
+        }
+        return lookups.computeIfAbsent(
+                new Use(key, converter.group()), _ -> lookUp(key, converter, entries(lines.get()), line));
+    }
+
+    private FetchedSample lookUp(
+            FetchedSample key, MatchResult converter, List<Map.Entry<String, String>> entries, HaproxyDirective line) {
+        String method = Objects.requireNonNullElse(converter.group(1), "str");
+        boolean isPath = key instanceof FetchedSample.Part part && part.subject() == Subject.PATH;
+        boolean isFolded = key instanceof FetchedSample.Part part && part.folded();
+        FetchedSample unfolded =
+                key instanceof FetchedSample.Part part ? FetchedSample.part(part.subject(), part.name()) : key;
+        Optional<ValueTemplate> text =
+                isPath ? Optional.of(ValueTemplate.variable("decoded-path")) : unfolded.template();
+        if (text.isEmpty() || text.get().toString().matches(".*\\$\\{(path|[1-9]|request-id)}.*")) {
+            return SampleExpressions.unavailable(converter.group() + " of this value");
+        }
+        var table = new OutputTable(text.get())
+                .match(
+                        switch (method) {
+                            case "beg" -> OutputTable.Match.PREFIX;
+                            case "ip" -> OutputTable.Match.NETWORK;
+                            default -> OutputTable.Match.EXACT;
+                        });
+        if (isFolded) {
+            table.ignoreCase();
+        }
+        for (Map.Entry<String, String> entry : entries) {
+            String name = isPath && !method.equals("reg") ? decoded(entry.getKey()) : entry.getKey();
+            boolean canMatch = !isFolded || method.equals("reg") || name.equals(name.toLowerCase(Locale.ROOT));
+            if (canMatch && !add(table, method, name, isFolded, ValueTemplate.literal(entry.getValue()))) {
+                return new FetchedSample.Unavailable(
+                        "Headgate cannot match the key " + name + " of " + converter.group(2) + ".");
+            }
+        }
+        String otherwise = Objects.requireNonNullElse(converter.group(3), "");
+        table.otherwise(ValueTemplate.literal(otherwise));
+        FetchedSample value = declare(
+                converter.group(2).replaceAll(".*/|\\.\\w+$", ""), table.build().source(line.entry()));
+        if (isPath || key instanceof FetchedSample.Target) {
+            value = new FetchedSample.Approximate(value, "A map does not see every spelling of a path.");
+        }
+        return new FetchedSample.Lookup(
+                key, method, entries.stream().map(Map.Entry::getKey).toList(), !otherwise.isEmpty(), value);
+    }
+
+    private static boolean add(OutputTable table, String method, String key, boolean ignoreCase, ValueTemplate value) {
+        if (method.equals("ip")) {
+            return AclComparison.network(key)
+                    .map(network -> table.entry(network, value))
+                    .isPresent();
+        }
+        if (method.matches("str|beg")) {
+            table.entry(key, value);
+            return true;
+        }
+        var pattern = new AclPattern(Objects.requireNonNull(AclComparison.MODES.get(method)), key, ignoreCase);
+        boolean fits = pattern.fits(AclMatchWriter.MAX_PATTERN_LENGTH);
+        if (fits) {
+            table.pattern(pattern.regex(".*"), value);
+        }
+        return fits;
+    }
+
+    private static String decoded(String path) {
+        return URLDecoder.decode(
+                path.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"), StandardCharsets.UTF_8);
+    }
+
+    /** Returns a text that is the replacement if an expression matches the whole of another, and else that one. */
+    ValueTemplate replaced(String name, ValueTemplate text, String regex, ValueTemplate replacement) {
+        return output.addMap(
+                name,
+                new OutputTable(text)
+                        .pattern(regex, replacement)
+                        .otherwise(text)
+                        .build());
+    }
+
+    /** Returns a group of an expression that matches the whole of a variable. */
+    ValueTemplate group(String name, String variable, String regex) {
+        return output.addMap(
+                name,
+                new OutputTable(ValueTemplate.variable(variable))
+                        .pattern(regex, ValueTemplate.variable("1"))
+                        .build());
+    }
+
+    private FetchedSample declare(String name, OutputMap table) {
+        String variable = output.addMap(name, table).toString();
+        if (String.valueOf(table.get("key")).contains("${client}")) {
+            mapsOfClients.add(variable);
+        }
+        return FetchedSample.part(Subject.VARIABLE, variable.substring(2, variable.length() - 1));
+    }
+
+    /** Removes the maps of the conditions that turned out to make no difference. A map uses only earlier ones. */
+    void removeUnused() {
+        OutputMap maps = output.document().map("maps");
+        Set<String> used = new HashSet<>();
+        Consumer<Object> note =
+                part -> REFERENCE.matcher(part.toString()).results().forEach(map -> used.add(map.group(1)));
+        output.document().entries().forEach((key, section) -> note.accept(key.equals("maps") ? "" : section));
+        for (Map.Entry<String, Object> map :
+                List.copyOf(maps.entries().entrySet()).reversed()) {
+            if (used.contains(map.getKey())) {
+                note.accept(map.getValue());
+            } else {
+                maps.remove(map.getKey());
+            }
+        }
+    }
+
+    /** Returns whether a part of the output uses a map of the client's address. */
+    boolean readsClient(String written) {
+        return mapsOfClients.stream().anyMatch(written::contains);
+    }
+
+    /** Returns conditions in which the long lists of hosts and clients are lookups. */
+    List<AclCondition> compact(List<AclCondition> conditions) {
+        return conditions.stream()
+                .map(condition -> condition.mapLeaves(leaf ->
+                        leaf instanceof ValueTest test && test.patterns().size() > MAX_INLINE_PATTERNS
+                                ? lists.computeIfAbsent(test, this::asLookup)
+                                : leaf))
+                .toList();
+    }
+
+    private AclCondition asLookup(ValueTest test) {
+        boolean ignoreCase = test.patterns().getFirst().ignoreCase();
+        boolean isUniform =
+                test.patterns().stream().allMatch(each -> each.mode() == Mode.EXACT && each.ignoreCase() == ignoreCase);
+        if (!isUniform
+                || (test.subject() != Subject.CLIENT
+                        && test.subject() != Subject.AUTHORITY
+                        && !(test.subject() == Subject.HOST && ignoreCase))) {
+            return test;
+        }
+        var table = new OutputTable(
+                FetchedSample.part(test.subject(), "").template().orElseThrow());
+        if (test.subject() == Subject.CLIENT) {
+            table.match(OutputTable.Match.NETWORK);
+        } else if (ignoreCase) {
+            table.ignoreCase();
+        }
+        test.patterns().forEach(pattern -> table.entry(pattern.text(), LISTED));
+        var listed =
+                (FetchedSample.Part) declare(test.subject() == Subject.CLIENT ? "clients" : "hosts", table.build());
+        return AclCondition.test(Subject.VARIABLE, listed.name(), List.of(AclPattern.exactly(LISTED.text())));
+    }
+}
