@@ -109,7 +109,7 @@ final class DirectiveCatalog {
                     mail scgi_* memcached_* empty_gif userid* *_bind uwsgi_modifier* fastcgi_catch_stderr
                     mirror_request_body auth_delay secure_link_md5 otel_* opentracing* early_hints add_header_inherit
                     *_pass_trailers upload_progress* track_uploads report_uploads pagespeed random_index
-                    log_subrequest post_action uwsgi_string ssl_ech_file
+                    post_action uwsgi_string ssl_ech_file
                     """));
 
     /** Common directives by the number of arguments that they take at most. */

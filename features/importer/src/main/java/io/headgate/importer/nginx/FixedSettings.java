@@ -36,6 +36,7 @@ final class FixedSettings {
                     "(stderr|/dev/(stderr|null)|off)( .*)?",
                     "Headgate logs errors to standard error, in its own format. Tools that read nginx's error log,"
                             + " such as fail2ban's nginx-http-auth, find nothing."),
+            new FixedSetting("log_subrequest", "off", "Headgate logs only the requests of clients."),
             new FixedSetting("server_tokens", "off", "Headgate does not reveal its version."),
             new FixedSetting("chunked_transfer_encoding", "on", "Headgate sends a body of unknown length in chunks."),
             new FixedSetting("proxy_http_version", "1\\.1|2", "Headgate sends requests as HTTP/1.1."),
