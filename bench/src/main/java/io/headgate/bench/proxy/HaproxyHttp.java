@@ -126,6 +126,7 @@ public record HaproxyHttp(int threads) implements ProxySubject {
     public boolean serves(ProxyScenario row) {
         return row.reachesBackend()
                 && row.body() != ProtectedBody.FORWARD_AUTH
+                && row.body() != LoggedBody.COMBINED
                 && !(row.body() instanceof BufferedUpload);
     }
 

@@ -65,11 +65,13 @@ public record HeadgateHttp(HeadgateBuild headgate, boolean isPlain, int workers)
                                         site.certificate().chain(),
                                         site.certificate().key(),
                                         mutualTlsListener(site)
+                                                + (knowsLogFormats() ? LoggedBody.headgateListener(site) : "")
                                                 + routes()
                                                 + queuedRoute()
                                                 + tiedRoute()
                                                 + (knowsBuffering() ? BufferedUpload.HEADGATE_ROUTE : "")
                                                 + fileRoutes(site)
+                                                + (knowsLogFormats() ? LoggedBody.headgateHost() : "")
                                                 + protectedHost(site),
                                         site.backendPort(),
                                         site.backendHttp2Port())
@@ -192,6 +194,10 @@ public record HeadgateHttp(HeadgateBuild headgate, boolean isPlain, int workers)
         return headgate.documents("reference/configuration/auth-jwt.md");
     }
 
+    private boolean knowsLogFormats() {
+        return !isPlain && headgate.documents("guides/access-logs.md");
+    }
+
     private boolean knowsFiles() {
         return !isPlain && headgate.documents("guides/static-files.md");
     }
@@ -211,6 +217,9 @@ public record HeadgateHttp(HeadgateBuild headgate, boolean isPlain, int workers)
         }
         if (row.body() instanceof BufferedUpload) {
             return knowsBuffering();
+        }
+        if (row.body() == LoggedBody.COMBINED) {
+            return knowsLogFormats();
         }
         if (row.body() instanceof ProtectedBody) {
             return knowsAuthentication();

@@ -70,7 +70,7 @@ public record NginxHttp() implements ProxySubject {
                         site.backendPort(),
                         site.certificate().chain(),
                         site.certificate().key(),
-                        mutualTlsServer(site),
+                        mutualTlsServer(site) + LoggedBody.nginxServer(site),
                         site.httpPort(),
                         site.tlsPort(),
                         NginxBackend.Body.LIMITED.path(),

@@ -28,6 +28,7 @@ public record ProxyScenario(String title, RequestedBody body, Transport transpor
             new ProxyScenario("h2-endpoints", NginxBackend.Body.BY_HTTP2, Transport.PLAIN, new ClosedLoopRequests(64)),
             new ProxyScenario(
                     "http1-128-limited", NginxBackend.Body.LIMITED, Transport.PLAIN, new ClosedLoopRequests(64)),
+            new ProxyScenario("http1-128-logged", LoggedBody.COMBINED, Transport.PLAIN, new ClosedLoopRequests(64)),
             new ProxyScenario("http1-128-tied", NginxBackend.Body.TIED, Transport.PLAIN, new ClosedLoopRequests(64)),
             new ProxyScenario(
                     "http1-128-queued", NginxBackend.Body.QUEUED, Transport.PLAIN, new ClosedLoopRequests(64)),
@@ -98,7 +99,11 @@ public record ProxyScenario(String title, RequestedBody body, Transport transpor
     }
 
     String url(ProxyEnvironment site) {
-        String host = body instanceof ProtectedBody ? ProtectedBody.HOST : "127.0.0.1";
+        String host = switch (body) {
+            case ProtectedBody _ -> ProtectedBody.HOST;
+            case LoggedBody _ -> LoggedBody.HOST;
+            default -> "127.0.0.1";
+        };
         return switch (transport) {
             case PLAIN -> "http://" + host + ":" + site.httpPort() + body.path();
             case TLS -> "https://127.0.0.1:" + site.tlsPort() + body.path();
