@@ -190,7 +190,7 @@ class AccessLogToolsTest {
                         pools: { a: { endpoints: ["127.0.0.1:%d"] } }
                         """.formatted(silent.getLocalPort()))) {
             Files.writeString(folder.resolve("nginx.conf"), """
-                    daemon off; master_process off; pid nginx.pid; events {}
+                    daemon off; master_process off; pid nginx.pid; user root; events {}
                     http {
                       client_body_temp_path t; proxy_temp_path t; fastcgi_temp_path t; uwsgi_temp_path t;
                       scgi_temp_path t;
@@ -207,10 +207,14 @@ class AccessLogToolsTest {
                     }
                     """.formatted(nginxPort, silent.getLocalPort()));
             Process nginx = command("nginx", "-p", folder.toString(), "-c", "nginx.conf", "-e", "stderr")
+                    .redirectOutput(folder.resolve("nginx.out").toFile())
                     .start();
             try {
                 node.await("ready: ");
-                Await.until("nginx", () -> Files.exists(folder.resolve("nginx.pid")));
+                Await.until("nginx", () -> !nginx.isAlive() || Files.exists(folder.resolve("nginx.pid")));
+                assertThat(nginx.isAlive())
+                        .as(Files.readString(folder.resolve("nginx.out")))
+                        .isTrue();
                 int count = sendMixedRequests(port, silent);
                 sendMixedRequests(nginxPort, silent);
                 assertThat(comparable(awaitLines("headgate.log", count)))
