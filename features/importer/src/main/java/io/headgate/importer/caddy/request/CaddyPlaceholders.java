@@ -268,6 +268,12 @@ public final class CaddyPlaceholders {
                                 .noneMatch(GROUP.asPredicate()))) {
             return Optional.empty();
         }
+        List<Object> use = List.of(name, key.get());
+        ValueTemplate declared = request.facts().fixedMaps(map).get(use);
+        if (declared != null) {
+            return Optional.of(declared);
+        }
+        boolean isFixed = true;
         int column = map.args().lastIndexOf("{" + name + "}") - 1;
         var table = new OutputTable(key.get());
         List<Pattern> earlier = new ArrayList<>();
@@ -282,6 +288,7 @@ public final class CaddyPlaceholders {
                 table.pattern(regex.whole().regex(), withGroups(output, regex.whole(), ValueTemplate::literal));
                 continue;
             }
+            isFixed &= !output.contains("{");
             ValueTemplate value = expand(output, depth);
             if (value.toString().matches("(?s).*\\$\\{(path|[1-9]|request-id)}.*")) {
                 return Optional.empty();
@@ -293,7 +300,11 @@ public final class CaddyPlaceholders {
                 table.entry(row.name(), value);
             }
         }
-        return Optional.of(request.facts().lookUp(name, table.build().source(map.entry())));
+        ValueTemplate variable = request.facts().lookUp(name, table.build().source(map.entry()));
+        if (isFixed) {
+            request.facts().fixedMaps(map).put(use, variable);
+        }
+        return Optional.of(variable);
     }
 
     /** Returns the output of the first case of a {@code map} that matches and has one, or else the default. */

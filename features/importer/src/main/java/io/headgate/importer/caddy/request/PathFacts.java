@@ -2,6 +2,7 @@ package io.headgate.importer.caddy.request;
 
 import static java.util.stream.Collectors.joining;
 
+import io.headgate.importer.caddy.syntax.CaddyDirective;
 import io.headgate.importer.match.BranchExplorer;
 import io.headgate.importer.match.ConditionalRoute;
 import io.headgate.importer.match.KnownText;
@@ -15,6 +16,7 @@ import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +40,9 @@ public final class PathFacts {
     /** The patterns that the runs of a site have tested. */
     private static final class Patterns {
         final OutputConfig output;
+
+        /** The variables of the maps without placeholders in their values, which are the same in every run. */
+        final IdentityHashMap<CaddyDirective, Map<List<Object>, ValueTemplate>> fixedMaps = new IdentityHashMap<>();
 
         /** The alternatives that each condition stands for. */
         final Map<RequestCondition, List<PathGlob>> meanings = new HashMap<>();
@@ -171,6 +176,11 @@ public final class PathFacts {
     boolean holdsForText(ValueTemplate text, String whole) {
         return holds(new RequestCondition.KeyIs(
                 "text", OutputMap.of("template", text.toString()).put("regex", whole)));
+    }
+
+    /** Returns the variables that earlier runs have declared for a {@code map}, by placeholder and key. */
+    Map<List<Object>, ValueTemplate> fixedMaps(CaddyDirective map) {
+        return patterns.fixedMaps.computeIfAbsent(map, _ -> new HashMap<>());
     }
 
     /** Declares a map, and returns its variable. */
