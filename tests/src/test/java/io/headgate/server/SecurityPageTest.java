@@ -82,6 +82,10 @@ class SecurityPageTest {
             entry("Unless `strict-paths`", "RouteConditionsTrafficTest aRestrictedRouteIsProtectedByDefault"),
             entry("Neither a path nor", "FilesFilterTest noPathLeavesTheRootOrReachesAHiddenOrProtectedFile"),
             entry("A directory listing", "FilesFilterTest aListingHasOnlyWhatTheRouteWouldServe"),
+            entry(
+                    "A shared configuration reads no map",
+                    "MapReaderTest aSharedConfigurationReadsNoMapOutsideNodeFilesOrFromCredentials"),
+            entry("A map does not", "MapRoutesTest aClientCannotChooseTheHostOfARedirectThroughAMap"),
             entry("A file name in a listing", "FilesFilterTest aListingEscapesEveryNameAndItsLinksLeadToTheFiles"),
             entry("A `stats` route is", "StatsRouteTest theRouteIsReadOnlyAndItsRestrictionsApply"),
             entry("A `stats` route shows", "StatsRouteTest thePagesShowTheTrafficAndNothingElseOfTheNode"),

@@ -1,5 +1,6 @@
 package io.headgate.importer.nginx;
 
+import io.headgate.base.AddressText;
 import io.headgate.configuration.model.CidrBlock;
 import io.headgate.importer.match.RequestCondition.ClientIn;
 import io.headgate.importer.nginx.syntax.NginxDirective;
@@ -31,8 +32,8 @@ final class NginxAccess {
                     || (network != null
                             && lengths.stream()
                                     .filter(length -> length <= network.prefixLength())
-                                    .anyMatch(length -> earlier.contains(NginxValues.network(
-                                            network.network().getHostAddress() + "/" + length))));
+                                    .anyMatch(length -> earlier.contains(
+                                            NginxValues.network(AddressText.of(network.network()) + "/" + length))));
         }
     }
 
