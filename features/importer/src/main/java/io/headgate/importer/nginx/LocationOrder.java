@@ -14,8 +14,10 @@ import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
@@ -23,7 +25,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The locations of a server as a list of which the first match is the one that nginx selects. Immutable.
+ * The locations of a server as a list of which the first match is the one that nginx selects. Confined to one import.
  *
  * <p>Within a block, nginx takes an exact match. Otherwise it finds the longest prefix and searches the locations
  * nested in that. Unless this finds an exact match or a regular expression, or the prefix has {@code ^~}, it then tries
@@ -93,6 +95,7 @@ final class LocationOrder {
 
     private final List<Candidate> reachable;
     private final PrefixIndex index = new PrefixIndex();
+    private final Map<String, Boolean> indexFiles = new HashMap<>();
 
     LocationOrder(NginxScope server) {
         addAll(server, List.of(), Role.HANDLER);
@@ -123,6 +126,21 @@ final class LocationOrder {
             }
         }
         return Optional.empty();
+    }
+
+    /** Whether a location might match a directory but not its index file, or the other way round. */
+    boolean tellsApart(String indexFile) {
+        return indexFiles.computeIfAbsent(
+                indexFile,
+                _ -> reachable.stream()
+                        .map(candidate -> candidate.scope().block())
+                        .filter(block -> block.name().equals("location"))
+                        .anyMatch(block -> tellsApart(Selector.of(block), indexFile)));
+    }
+
+    private static boolean tellsApart(Selector selector, String indexFile) {
+        String lastSegment = selector.text().substring(selector.text().lastIndexOf('/') + 1);
+        return selector.isRegex() || (lastSegment.isEmpty() ? !selector.isPrefix() : indexFile.startsWith(lastSegment));
     }
 
     /** Adds the locations in a block and then the block itself, where no regular expression outside can win. */

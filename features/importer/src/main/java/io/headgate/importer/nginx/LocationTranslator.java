@@ -218,6 +218,13 @@ final class LocationTranslator {
         }
         var filters = new ResponseFilters(request);
         if (RewriteScript.isRedirect(status) && !result.text().equals(ValueTemplate.EMPTY)) {
+            // nginx sends a redirect with a page.
+            request.variables.put("sent_http_content_type", ValueTemplate.literal("text/html"));
+            if (isNotForHttp(result.text())) {
+                OutputMap route = respond(status);
+                route.map("headers").map("response").map("set").put("location", request.bind(directive, result.text()));
+                return filters.addTo(route);
+            }
             return filters.addTo(OutputMap.of("redirect", redirect(directive, status, result.text())));
         }
         OutputMap route = respond(status);
@@ -237,6 +244,13 @@ final class LocationTranslator {
         return filters.addTo(route);
     }
 
+    /** Whether a location is relative or has another scheme, whatever the client sends. */
+    private static boolean isNotForHttp(ValueTemplate location) {
+        return location.toString().matches("[!-~]*")
+                && (location.text().matches("(?i)(?!https?:)[a-z][a-z0-9+.-]*:.*")
+                        || location.toString().matches("[\\w.?][\\w.-]*([/?#].*|\\$\\{(uri|path)}.*)?"));
+    }
+
     static OutputMap respond(int status) {
         return OutputMap.of("respond", OutputMap.of("status", status));
     }
@@ -245,6 +259,12 @@ final class LocationTranslator {
     OutputMap redirect(NginxDirective directive, int status, ValueTemplate target) {
         OutputMap redirect = OutputMap.of("status", status);
         ValueTemplate location = request.bind(directive, target);
+        if (location.toString().startsWith("${header.x-forwarded-proto}://")) {
+            directive.entry().differs("Headgate takes the scheme from the header only for trusted-proxies.");
+            location = ValueTemplate.variable("scheme")
+                    .plus(new ValueTemplate(
+                            location.parts().subList(1, location.parts().size())));
+        }
         if (location.toString().equals("https://${host}${uri}")) {
             return redirect.put("scheme", "https");
         }

@@ -64,6 +64,10 @@ final class Lookups {
      * @param arguments the values of the table's {@linkplain #parameter parameters}
      */
     record Lookup(Kind kind, String name, ValueTemplate key, LookupTable table, Map<String, ValueTemplate> arguments) {
+        boolean hasCases() {
+            return kind == Kind.TABLE || kind == Kind.SELECTION;
+        }
+
         ValueTemplate filled(ValueTemplate value) {
             return value.replace(variable -> variable.startsWith(PARAMETER)
                     ? Objects.requireNonNull(arguments.get(variable.substring(1)), variable)
@@ -86,6 +90,7 @@ final class Lookups {
     private final Map<String, Entry> entries = new HashMap<>();
     private final Map<List<Object>, ValueTemplate> derived = new HashMap<>();
     private final Map<String, Optional<List<String>>> outcomes = new HashMap<>();
+    private final Map<ValueTemplate, Boolean> areWords = new HashMap<>();
     private final Map<List<Object>, Branches> branches = new HashMap<>();
 
     Lookups(NginxTranslation translation, OutputConfig output) {
@@ -389,9 +394,7 @@ final class Lookups {
         return value.replace(name -> {
             Entry entry = entries.get(name);
             ValueTemplate variable = ValueTemplate.variable(name);
-            if (entry == null
-                    || entry.lookup().kind() == Kind.PART
-                    || entry.lookup().kind() == Kind.SENT_PATH) {
+            if (entry == null || !entry.lookup().hasCases() || isPartOfPath(directive, value, variable)) {
                 return variable;
             }
             TextConditions.requireTestable(request, directive, variable);
@@ -399,11 +402,26 @@ final class Lookups {
             List<Object> key = List.of(name, byHost);
             Branches all = branches.get(key);
             if (all == null) {
-                all = branches(directive, variable, entry, byHost);
+                all = branches(directive, variable, byHost);
                 branches.put(key, all);
             }
             return fixed(request, directive, taken(request, variable, all));
         });
+    }
+
+    /** Whether a lookup only supplies a plain word within the path of a file, which needs no branch. */
+    private boolean isPartOfPath(NginxDirective directive, ValueTemplate value, ValueTemplate lookup) {
+        boolean isInPath = directive.name().matches("try_files|error_page")
+                && (value.text().startsWith("/")
+                        || value.parts()
+                                .getFirst()
+                                .equals(SymbolicRequest.PATH.parts().getFirst()));
+        return isInPath
+                && areWords.computeIfAbsent(
+                        lookup,
+                        _ -> outcomes(lookup)
+                                .filter(texts -> texts.stream().allMatch(text -> text.matches("[\\w.-]*")))
+                                .isPresent());
     }
 
     private ValueTemplate taken(SymbolicRequest request, ValueTemplate variable, Branches all) {
@@ -430,7 +448,7 @@ final class Lookups {
         return needsDefault ? all.otherwise() : possible.getLast().getValue();
     }
 
-    private Branches branches(NginxDirective directive, ValueTemplate value, Entry entry, List<ValueTemplate> byHost) {
+    private Branches branches(NginxDirective directive, ValueTemplate value, List<ValueTemplate> byHost) {
         Map<RequestCondition, ValueTemplate> values = new LinkedHashMap<>();
         Optional<List<String>> texts = byHost.isEmpty() ? outcomes(value) : outcomes(byHost);
         if (texts.isPresent()) {
@@ -441,22 +459,38 @@ final class Lookups {
             return new Branches(values, ValueTemplate.literal(texts.get().getLast()));
         }
         // The values are not all fixed, so a second map numbers them.
-        Lookup lookup = joined(entry.lookup());
-        ValueTemplate otherwise = lookup.filled(lookup.table().otherwise());
-        Map<ValueTemplate, String> numbers = new LinkedHashMap<>();
-        LookupTable table = lookup.table().with(row -> {
-            ValueTemplate its = lookup.filled(row.value())
-                    .replace(name -> row.regex() != null && LookupTable.isGroup(name)
-                            ? group(entry.source(), lookup.key(), row.regex(), Integer.parseInt(name))
-                            : ValueTemplate.variable(name));
-            return its.equals(otherwise)
-                    ? ValueTemplate.EMPTY
-                    : ValueTemplate.literal(numbers.computeIfAbsent(its, _ -> String.valueOf(numbers.size() + 1)));
-        });
-        ValueTemplate number =
-                of(entry.source(), new Lookup(Kind.TABLE, lookup.name() + "-case", lookup.key(), table, Map.of()));
-        numbers.forEach((its, text) -> values.put(TextConditions.text(declared(directive, number), text), its));
-        return new Branches(values, otherwise);
+        Map<ValueTemplate, ValueTemplate> numbers = new LinkedHashMap<>();
+        ValueTemplate number = numbered(value, numbers, new HashMap<>());
+        List<ValueTemplate> all = List.copyOf(numbers.keySet());
+        for (int i = 0; i < all.size() - 1; i++) {
+            values.put(TextConditions.text(declared(directive, number), String.valueOf(i + 1)), all.get(i));
+        }
+        return new Branches(values, all.getLast());
+    }
+
+    /** Returns a lookup that gives the number of the value in place of the value, counting from 1. */
+    private ValueTemplate numbered(
+            ValueTemplate value, Map<ValueTemplate, ValueTemplate> numbers, Map<Entry, ValueTemplate> done) {
+        Entry entry = entries.get(TextConditions.variable(value));
+        if (entry == null || !entry.lookup().hasCases()) {
+            return numbers.computeIfAbsent(value, _ -> ValueTemplate.literal(String.valueOf(numbers.size() + 1)));
+        } else if (!done.containsKey(entry)) {
+            Lookup lookup = joined(entry.lookup());
+            Map<String, ValueTemplate> arguments = new HashMap<>();
+            LookupTable table = lookup.table().with(row -> {
+                ValueTemplate its = lookup.filled(row.value())
+                        .replace(name -> row.regex() != null && LookupTable.isGroup(name)
+                                ? group(entry.source(), lookup.key(), row.regex(), Integer.parseInt(name))
+                                : ValueTemplate.variable(name));
+                return withParameters(numbered(its, numbers, done), arguments);
+            });
+            done.put(
+                    entry,
+                    of(
+                            entry.source(),
+                            new Lookup(Kind.TABLE, lookup.name() + "-case", lookup.key(), table, arguments)));
+        }
+        return Objects.requireNonNull(done.get(entry));
     }
 
     /** Replaces the placeholders of lookups with {@code ${map.NAME}}, and declares their maps. */

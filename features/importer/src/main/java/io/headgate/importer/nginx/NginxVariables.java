@@ -46,6 +46,7 @@ final class NginxVariables {
             Map.entry("proxy_protocol_addr", "client"),
             Map.entry("proxy_add_x_forwarded_for", "client"),
             Map.entry("remote_port", "client-port"),
+            Map.entry("proxy_protocol_port", "client-port"),
             Map.entry("realip_remote_addr", "peer"),
             Map.entry("host", "host"),
             Map.entry("http_host", "authority"),
@@ -213,6 +214,14 @@ final class NginxVariables {
                         ? ValueTemplate.literal("TLSv").plus(PathCaptures.unknown("$ssl_protocol"))
                         : ValueTemplate.EMPTY;
             case "server_name" -> serverName(request);
+            case "ssl_server_name" -> {
+                // A client chooses its Host freely, so that must not stand in for the name in a condition.
+                if (!directive.name().matches("\\w+_set_header|\\w+_param|add_header")) {
+                    yield PathCaptures.unknown("$" + name + " here");
+                }
+                directive.entry().differs("Headgate takes the requested host in place of the name from the handshake.");
+                yield isTls(request) ? ValueTemplate.variable("host") : ValueTemplate.EMPTY;
+            }
             case "document_root", "realpath_root" ->
                 deeper(() -> DocumentRoot.of(request, depth).directory());
             case "request_filename" ->
@@ -269,9 +278,14 @@ final class NginxVariables {
         if (isEdited && !directive.name().equals("expires")) {
             directive.entry().differs("Headgate takes $" + name + " from before the changes to that header.");
         }
-        Optional<String> charset =
-                header.equals("content-type") && pass.isEmpty() ? StaticContent.charset(request) : Optional.empty();
-        return charset.isEmpty() ? value : withoutCharset(value, charset.get());
+        if (!header.equals("content-type") || pass.isPresent()) {
+            return value;
+        }
+        ValueTemplate type = StaticContent.charset(request)
+                .map(charset -> withoutCharset(value, charset))
+                .orElse(value);
+        // nginx sends the redirect for a directory with a page.
+        return lookups.choice(directive, "sent-type", ValueTemplate.variable("status"), "301", "text/html", type);
     }
 
     /** nginx adds its {@code charset} to the type after it has evaluated the other headers. */

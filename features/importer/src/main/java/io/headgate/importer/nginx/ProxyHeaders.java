@@ -5,6 +5,7 @@ import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;
+import io.headgate.importer.output.WholeRegex;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -30,6 +31,13 @@ final class ProxyHeaders {
         private static final Pattern PREFIX_AND_REST =
                 Pattern.compile("~\\^((?:[\\w/:-]|\\\\[./])*)\\(([\\w/:-]*)\\.\\*\\)\\$?");
 
+        static boolean isPrefix(NginxDirective rule) {
+            String to = rule.arg(1);
+            return PREFIX_AND_REST.matcher(rule.arg(0)).matches()
+                    && to.indexOf("$1") == to.length() - 2
+                    && !rule.arg(0).startsWith("~^(.");
+        }
+
         /** Also accepts a regular expression that amounts to a prefix, as in {@code ~^/(.*)$ /app/$1}. */
         static Replacement of(NginxDirective rule, String advice) {
             String to = rule.arg(1);
@@ -37,9 +45,7 @@ final class ProxyHeaders {
                 return new Replacement(rule.arg(0), to);
             }
             Matcher regex = PREFIX_AND_REST.matcher(rule.arg(0));
-            if (!regex.matches()
-                    || to.indexOf("$1") != to.length() - 2
-                    || rule.arg(0).startsWith("~^(.")) {
+            if (!regex.matches() || !isPrefix(rule)) {
                 throw new UntranslatableException(rule, advice);
             }
             String kept = regex.group(2);
@@ -165,6 +171,8 @@ final class ProxyHeaders {
             ResponseFilters.attempt(() -> {
                 if (redirect.use().args().equals(List.of("default"))) {
                     standard.ifPresent(rule -> route.add("locations", rule));
+                } else if (redirect.arg(0).startsWith("~") && !Replacement.isPrefix(redirect)) {
+                    replaceLocation(redirect, redirects.size() > 1);
                 } else if (!redirect.arg(0).equals("off")) {
                     Replacement rule = Replacement.of(redirect, "Headgate replaces a prefix of the location.");
                     route.add(
@@ -176,15 +184,77 @@ final class ProxyHeaders {
         }
     }
 
+    /** nginx replaces the whole value if the expression matches a part of it. */
+    private void replaceLocation(NginxDirective redirect, boolean hasOthers) {
+        boolean ignoresCase = redirect.arg(0).startsWith("~*");
+        WholeRegex regex = request.server
+                .translation
+                .regex(redirect, redirect.arg(0).substring(ignoresCase ? 2 : 1), ignoresCase)
+                .whole();
+        ValueTemplate with = NginxVariables.replace(redirect.arg(1), name -> {
+            int group = LookupTable.isGroup(name)
+                    ? Integer.parseInt(name)
+                    : regex.names().getOrDefault(name, 0);
+            if (group == 0) {
+                return withoutCaptures(redirect, "${" + name + "}");
+            }
+            return group > regex.groups() ? ValueTemplate.EMPTY : ValueTemplate.variable(String.valueOf(group));
+        });
+        replaceInResponse("location", "^(?:" + regex.regex() + ")$", with);
+        redirect.entry()
+                .differs(
+                        hasOthers
+                                ? "Headgate applies it also after another proxy_redirect has matched, and not to Refresh."
+                                : "Headgate does not apply it to Refresh.");
+    }
+
+    /** In a replacement, groups are those of its own expression. */
+    private ValueTemplate withoutCaptures(NginxDirective rule, String text) {
+        Lookups lookups = request.server.translation.lookups;
+        return request.bind(rule, lookups.withoutCaptures(rule, request.expand(rule, text)));
+    }
+
+    private void replaceInResponse(String name, String regex, ValueTemplate with) {
+        route.map("headers")
+                .map("response")
+                .add("replace", OutputMap.of("name", name).put("regex", regex).put("with", with));
+    }
+
     void addCookies() {
         for (String part : List.of("domain", "path", "flags")) {
             for (NginxDirective rule : scope.all("proxy_cookie_" + part)) {
                 if (!rule.use().arg(0).equals("off")) {
-                    ResponseFilters.attempt(
-                            () -> route.add("cookies", part.equals("flags") ? flags(rule) : replacement(rule, part)));
+                    ResponseFilters.attempt(() -> {
+                        if (part.equals("flags") || !replaceAttribute(rule, part)) {
+                            route.add("cookies", part.equals("flags") ? flags(rule) : replacement(rule, part));
+                        }
+                    });
                 }
             }
         }
+    }
+
+    /** Translates a block's only rule for an attribute, if it is for any value or its replacement has variables. */
+    private boolean replaceAttribute(NginxDirective rule, String part) {
+        String from = rule.arg(0);
+        boolean isForAny = from.matches("~\\*?\\^?\\(?/?\\.[*+]\\)?\\$?");
+        if (scope.all(rule.name()).size() > 1
+                || NginxVariables.names(rule.arg(1)).anyMatch(LookupTable::isGroup)
+                || (!isForAny
+                        && (from.matches("~.*|.*\\$.*")
+                                || request.expand(rule, rule.arg(1)).isLiteral()))) {
+            return false;
+        }
+        String value = isForAny
+                ? (from.contains("/") ? "/[^;]*" : "[^;]+")
+                : part.equals("path")
+                        ? WholeRegex.quote(from)
+                        : "\\.?(?i:" + WholeRegex.quote(from.replaceFirst("^\\.", "")) + ")(?=;|$)";
+        replaceInResponse(
+                "set-cookie",
+                "(; *(?i:" + part + ")=)" + value,
+                ValueTemplate.variable("1").plus(withoutCaptures(rule, rule.arg(1))));
+        return true;
     }
 
     /** Before {@code proxy_cookie_flags}, configurations added attributes to the path: {@code "/; Secure"}. */

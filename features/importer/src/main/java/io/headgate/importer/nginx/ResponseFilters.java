@@ -9,6 +9,7 @@ import io.headgate.importer.nginx.syntax.NginxValues;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.Units;
 import io.headgate.importer.output.ValueTemplate;
+import io.headgate.importer.output.WholeRegex;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -198,15 +199,34 @@ final class ResponseFilters {
     private void moreHeaders(OutputMap route) {
         scope.chain().reversed().stream()
                 .flatMap(outer -> outer.own("more_set_headers", "more_clear_headers").stream())
-                .forEach(directive ->
-                        attempt(() -> moreHeaders(route.map("headers").map("response"), directive)));
+                .forEach(directive -> attempt(() -> moreHeaders(route, directive)));
     }
 
-    private void moreHeaders(OutputMap edits, NginxDirective directive) {
-        if (directive.args().stream().anyMatch(arg -> arg.matches("(?s)-.*|[^:]*\\*.*"))) {
-            throw new UntranslatableException(directive, "Name each header in full, without options.");
+    private void moreHeaders(OutputMap route, NginxDirective directive) {
+        var match = new OutputMap();
+        List<String> lines = new ArrayList<>();
+        for (int i = 0; i < directive.args().size(); i++) {
+            String arg = directive.arg(i);
+            if (arg.equals("-s") || arg.equals("-t")) {
+                String any = WholeRegex.quote(directive.arg(++i).strip()).replaceAll("\\s+", "|");
+                OutputMap text = arg.equals("-s")
+                        ? OutputMap.of("template", "${status}").put("regex", any)
+                        : OutputMap.of("template", "${response-header.content-type}")
+                                .put("regex", "(?i)(?:" + any + ")(?:;.*)?");
+                match.add("all", OutputMap.of("text", text));
+            } else if (arg.matches("(?s)-.*|[^:]*\\*.*") && !(arg.matches("[\\w-]+\\*") && !arg.startsWith("-"))) {
+                throw new UntranslatableException(directive, "Name each header in full, or by its start.");
+            } else {
+                lines.add(arg);
+            }
         }
-        for (String line : directive.use().args()) {
+        OutputMap edits = match.isEmpty() ? route.map("headers").map("response") : new OutputMap();
+        directive.use();
+        for (String line : lines) {
+            if (line.matches("[\\w-]+\\*")) {
+                edits.add("remove-prefixes", line.replace("*", "").toLowerCase(Locale.ROOT));
+                continue;
+            }
             String[] parts = line.split(":", 2);
             String value = parts.length == 2 && directive.name().equals("more_set_headers") ? parts[1] : "";
             var header = new NginxDirective(
@@ -214,6 +234,9 @@ final class ResponseFilters {
             if (!ReservedHeaders.isManaged(headerName(header))) {
                 replace(edits, headerName(header), headerValue(request, header));
             }
+        }
+        if (!match.isEmpty() && !edits.isEmpty()) {
+            route.map("headers").add("rules", OutputMap.of("match", match).put("response", edits));
         }
     }
 

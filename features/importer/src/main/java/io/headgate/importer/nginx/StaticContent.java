@@ -2,7 +2,6 @@ package io.headgate.importer.nginx;
 
 import io.headgate.importer.match.KnownText;
 import io.headgate.importer.match.RequestCondition.MethodIn;
-import io.headgate.importer.nginx.LocationOrder.Selector;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.nginx.syntax.NginxValues;
@@ -215,17 +214,7 @@ final class StaticContent {
         boolean hasScript = Stream.of(request.location(), request.server.scope)
                 .anyMatch(block ->
                         !block.own("rewrite").isEmpty() || !block.own("if").isEmpty());
-        return hasScript
-                || request.server.locations.candidates().stream()
-                        .map(candidate -> candidate.scope().block())
-                        .filter(block -> block.name().equals("location"))
-                        .anyMatch(block -> tellsApart(Selector.of(block), index));
-    }
-
-    /** Whether a location might match a directory but not its index, or the other way round. */
-    private static boolean tellsApart(Selector selector, String index) {
-        String lastSegment = selector.text().substring(selector.text().lastIndexOf('/') + 1);
-        return selector.isRegex() || (lastSegment.isEmpty() ? !selector.isPrefix() : index.startsWith(lastSegment));
+        return hasScript || request.server.locations.tellsApart(index);
     }
 
     /** Returns the character set that nginx adds to text types. */

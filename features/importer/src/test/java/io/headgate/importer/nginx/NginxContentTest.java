@@ -128,7 +128,7 @@ final class NginxContentTest {
                         more_set_headers 'X-A: outer' 'X-B: kept' 'X-C: cleared';
                         location / { more_set_headers 'X-A: inner'; more_clear_headers X-C; return 204; }
                         """)).contains("set: { x-a: inner, x-b: kept }", "remove: [x-c]");
-        assertThat(reported("more_set_headers -s 404 'X-A: 1';", Verdict.UNSUPPORTED))
+        assertThat(reported("more_set_headers -a 'X-A: 1';", Verdict.UNSUPPORTED))
                 .hasSize(1);
     }
 
@@ -145,7 +145,7 @@ final class NginxContentTest {
         assertThat(output("location / { proxy_redirect ~^/old(/.*)$ /new$1; " + PASS + " }"))
                 .contains("{ from: /old/, to: /new/ }");
         assertThat(reported("location / { proxy_redirect ~^/(.*)$ /$1/x; " + PASS + " }", Verdict.UNSUPPORTED))
-                .hasSize(1);
+                .isEmpty();
     }
 
     @Test

@@ -133,6 +133,19 @@ final class NginxMapsTest {
         assertThat(output(result)).contains(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+            proxy_cookie_domain localhost $host       ; with: { template: "${1}${host}" }
+            more_clear_headers X-Debug-*              ; remove-prefixes: [x-debug-]
+            more_set_headers -s '404 410' 'X-Gone: 1' ; template: "${status}", regex: "404|410"
+            """)
+    void aHeaderIsEditedByItsValueOrByTheStatus(String directive, String expected) throws IOException {
+        ImportResult result = imported("location / { %s; %s }".formatted(directive, PASS));
+
+        assertThat(reported(result, Verdict.UNSUPPORTED)).isEmpty();
+        assertThat(output(result)).contains(expected);
+    }
+
     @Test
     void splitClientsBecomesASplit() throws IOException {
         ImportResult result = imported("""
