@@ -173,16 +173,6 @@ final class RewriteScript {
         return REDIRECTS.contains(status);
     }
 
-    /** Whether a directive does nothing but redirect the client. */
-    static boolean redirects(NginxDirective directive) {
-        return switch (directive.name()) {
-            case "return" -> directive.arg(0).matches("30[12378]|\\D.*");
-            case "rewrite" -> directive.lastArg().matches("redirect|permanent|(https?:|\\$scheme).*");
-            case "if" -> directive.children().stream().allMatch(RewriteScript::redirects);
-            default -> false;
-        };
-    }
-
     private Outcome atEnd() {
         return rewritten == null ? new Outcome.Proceed() : new Outcome.Search(rewritten);
     }
