@@ -210,6 +210,32 @@ class AccessLogFormatsTest {
     }
 
     @Test
+    void anEndpointsHeaderIsLoggedAlthoughTheClientDoesNotGetIt() throws Exception {
+        try (var backend =
+                LoopbackHttpServer.start("backend", /* port= */ 0, _ -> new LoopbackHttpServer.Response(200, "four"))) {
+            apply("""
+                    maps:
+                      dated: { key: "${endpoint-header.date}", entries: { "": "0" }, default: "1" }
+                    access-log:
+                      - path: DIR/a.log
+                        format: { template: "${uri} ${endpoint-header.Content-Length} ${response-header.date}" }
+                      - { path: DIR/b.log, format: { template: "${uri}" }, if: { template: "${map.dated}" } }
+                    hosts:
+                      "*":
+                        routes:
+                          - { match: { path: /api }, pool: a, headers: { response: { remove: [date] } } }
+                          - { respond: { body: ok } }
+                    pools: { a: { endpoints: ["127.0.0.1:%d"] } }
+                    """.formatted(backend.port()));
+            exchange("GET /api HTTP/1.1\r\nHost: a\r\n\r\nGET /local HTTP/1.0\r\n\r\n");
+            closeLogs();
+        }
+
+        assertThat(lines("a.log")).containsExactly("/api 4 -", "/local - -");
+        assertThat(lines("b.log")).containsExactly("/api");
+    }
+
+    @Test
     void noVariableRevealsASecretParameter() throws Exception {
         apply("""
                 limits: { keys: { rate: 100/s, key: "query:key" } }

@@ -260,13 +260,23 @@ final class TrafficLogs {
             boolean isHeader = line.is("capture " + side + " header");
             if (isHeader || (side.equals("request") && line.is("http-request capture"))) {
                 line.entry().differs("The log has the value of every request, in full.");
-                String expression = isHeader ? side.substring(0, 3) + ".hdr(" + line.word(3) + ")" : line.word(2);
-                values.add(sample(expression, format).orElse(ValueTemplate.EMPTY));
+                values.add(
+                        side.equals("response")
+                                ? capturedResponseHeader(line.word(3))
+                                : sample(isHeader ? "req.hdr(" + line.word(3) + ")" : line.word(2), format)
+                                        .orElse(ValueTemplate.EMPTY));
             }
         }
         return values.stream()
                 .reduce((first, next) -> first.plus("|").plus(next))
                 .map(all -> ValueTemplate.literal("{").plus(all).plus("}"))
                 .orElse(ValueTemplate.EMPTY);
+    }
+
+    /** HAProxy captures a server's header before its rules for the response run. */
+    private static ValueTemplate capturedResponseHeader(String name) {
+        return name.matches("[\\w-]+")
+                ? ValueTemplate.variable("endpoint-header." + name.toLowerCase(Locale.ROOT))
+                : ValueTemplate.EMPTY;
     }
 }

@@ -20,36 +20,16 @@ final class NginxLogs {
             "$remote_addr - $remote_user [$time_local] \"$request\" $status $body_bytes_sent";
     private static final String COMBINED = COMMON + " \"$http_referer\" \"$http_user_agent\"";
 
-    /** The variables that only a log has, or that mean something else there. */
-    private static final Map<String, ValueTemplate> VARIABLES = Map.ofEntries(
-                    Map.entry("remote_user", "auth.user"),
-                    Map.entry("request", "request-line"),
-                    Map.entry("time_local", "time-local"),
-                    Map.entry("time_iso8601", "time-iso"),
-                    Map.entry("body_bytes_sent", "response-bytes"),
-                    Map.entry("bytes_sent", "response-bytes"),
-                    Map.entry("request_length", "request-bytes"),
-                    Map.entry("request_time", "duration"),
-                    Map.entry("proxy_host", "pool"),
-                    Map.entry("upstream_addr", "endpoint"),
-                    Map.entry("upstream_status", "endpoint-status"),
-                    Map.entry("upstream_response_time", "endpoint-duration"),
-                    Map.entry("upstream_header_time", "first-byte"),
-                    Map.entry("server_name", "host"),
-                    Map.entry("ssl_protocol", "tls-version"),
-                    Map.entry("ssl_cipher", "tls-cipher"))
-            .entrySet()
-            .stream()
-            .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, it -> ValueTemplate.variable(it.getValue())));
-
     private record Use(List<NginxDirective> directives, String serverName) {}
 
     private final NginxTranslation translation;
+    private final LogVariables variables;
     private final Map<String, NginxDirective> formats = new HashMap<>();
     private final Map<Use, Object> values = new HashMap<>();
 
     NginxLogs(NginxTranslation translation, NginxScope top) {
         this.translation = translation;
+        variables = new LogVariables(translation, top);
         top.block()
                 .descendants()
                 .filter(directive -> directive.name().equals("log_format"))
@@ -109,7 +89,7 @@ final class NginxLogs {
                 : OutputMap.of("path", path(directive, serverName));
         log.put("format", format(directive));
         directive.option("if").ifPresent(condition -> {
-            ValueTemplate test = NginxVariables.outside(translation, directive, condition, VARIABLES);
+            ValueTemplate test = variables.expand(directive, condition, /* missing= */ "");
             // Leaving the log out keeps excluded requests, which may contain secrets, from being written.
             PathCaptures.requireKnown(directive, test);
             log.put("if", OutputMap.of("template", test.toString()));
@@ -179,6 +159,7 @@ final class NginxLogs {
             format.entry().differs("Headgate always escapes the text of clients.");
         }
         if (!isJson && (text.equals(COMBINED) || text.equals(COMMON))) {
+            variables.report(format, "remote_user");
             return text.equals(COMMON) ? "common" : "combined";
         }
         OutputMap value =
@@ -188,23 +169,19 @@ final class NginxLogs {
 
     /** A variable without an equivalent keeps its place in the line, and is written as one without a value. */
     private ValueTemplate template(NginxDirective format, String text, boolean isJson) {
-        if (text.matches("(?s).*\\$\\{?(bytes_sent|request_length)\\b.*")) {
-            format.entry().differs("$bytes_sent and $request_length count only the body.");
-        }
-        if (text.matches("(?s).*\\$\\{?server_name\\b.*")) {
-            format.entry().differs("$server_name is the requested host.");
-        }
         if (text.contains("\n")) {
             format.entry().differs("An entry is one line, so line breaks become spaces.");
         }
-        return NginxVariables.outside(translation, format, text.replaceAll("\\r?\\n", " "), VARIABLES)
+        String missing = isJson ? "" : "-";
+        return variables
+                .expand(format, text.replaceAll("\\r?\\n", " "), missing)
                 .replace(name -> {
                     try {
                         PathCaptures.requireKnown(format, ValueTemplate.variable(name));
                         return ValueTemplate.variable(name);
                     } catch (UntranslatableException e) {
                         format.entry().differs(e.advice() + " Its field is empty.");
-                        return ValueTemplate.literal(isJson ? "" : "-");
+                        return ValueTemplate.literal(missing);
                     }
                 });
     }

@@ -65,7 +65,7 @@ final class NginxVariables {
     private final Lookups lookups;
     private final @Nullable SymbolicRequest request;
     private final NginxDirective directive;
-    private final Map<String, ValueTemplate> own;
+    private final Function<String, Optional<ValueTemplate>> own;
 
     /** The maps that this expansion has used. Maps that share others would otherwise take exponential time. */
     private final Map<String, ValueTemplate> lookedUp = new HashMap<>();
@@ -76,7 +76,7 @@ final class NginxVariables {
             NginxTranslation translation,
             @Nullable SymbolicRequest request,
             NginxDirective directive,
-            Map<String, ValueTemplate> own) {
+            Function<String, Optional<ValueTemplate>> own) {
         this.translation = translation;
         this.request = request;
         this.directive = directive;
@@ -91,7 +91,7 @@ final class NginxVariables {
      * @param depth how many variables are being expanded
      */
     static ValueTemplate expand(SymbolicRequest request, NginxDirective directive, String text, int depth) {
-        var variables = new NginxVariables(request.server.translation, request, directive, Map.of());
+        var variables = new NginxVariables(request.server.translation, request, directive, _ -> Optional.empty());
         variables.depth = depth;
         ValueTemplate value = variables.expand(text);
         return needsFixedText(directive) ? variables.lookups.fixed(request, directive, value) : value;
@@ -101,10 +101,13 @@ final class NginxVariables {
      * Returns a text that belongs to no location, such as a log format, in Headgate's variables, and declares the maps
      * that it uses. A variable without an equivalent, or a map with one, becomes {@link PathCaptures#unknown}.
      *
-     * @param own further variables, or other values for the usual ones, by their names in lower case
+     * @param own gets the lower-case name of each variable that the text reads, also through maps, and may return a value in place of the usual one
      */
     static ValueTemplate outside(
-            NginxTranslation translation, NginxDirective directive, String text, Map<String, ValueTemplate> own) {
+            NginxTranslation translation,
+            NginxDirective directive,
+            String text,
+            Function<String, Optional<ValueTemplate>> own) {
         var variables = new NginxVariables(translation, null, directive, own);
         return replace(text, name -> {
             try {
@@ -148,13 +151,17 @@ final class NginxVariables {
 
     private ValueTemplate variable(String written) {
         String name = written.toLowerCase(Locale.ROOT);
-        ValueTemplate assigned = (request == null ? own : request.variables).get(name);
+        ValueTemplate assigned = request == null ? null : request.variables.get(name);
         if (assigned != null) {
             return assigned;
         }
         Optional<NginxDirective> table = translation.table(name);
         if (table.isPresent()) {
             return lookUp(table.get(), name, /* isGroup= */ false);
+        }
+        Optional<ValueTemplate> special = own.apply(name);
+        if (special.isPresent()) {
+            return special.get();
         } else if (EQUIVALENTS.containsKey(name)) {
             return ValueTemplate.variable(EQUIVALENTS.get(name));
         } else if (name.startsWith("http_")) {

@@ -92,6 +92,65 @@ final class NginxOperationTest {
     }
 
     @Test
+    void aLogTellsTheEndpointsHeadersFromTheClients() throws IOException {
+        String source = """
+                log_format own '$upstream_http_x_user $sent_http_x_user $server_protocol $proxy_add_x_forwarded_for';
+                map $upstream_http_x_no_log $wanted { "" 1; }
+                server { access_log /logs/a.log own if=$wanted; location / { %s proxy_hide_header X-User; } }
+                """.formatted(PASS);
+
+        assertThat(output(source))
+                .contains(
+                        "${endpoint-header.x-user} ${response-header.x-user} ${map.server-protocol} ${map.forwarded-for}")
+                .contains("${endpoint-header.x-no-log}", "HTTP/2.0", "${header.x-forwarded-for} ${client}");
+        assertThat(reported(source, Verdict.DIFFERS)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            $uri$args        | rewrite ^/a /b permanent;                  | false
+            $uri             | rewrite ^/a /b break;                      | true
+            $uri             | root /srv;                                 | true
+            $args            | root /srv;                                 | false
+            $is_args$args    | set $args a=1;                             | true
+            $arg_a           | try_files /a /b?a=1;                       | true
+            $request_method  | error_page 404 /a;                         | true
+            $uri             | internal;                                  | true
+            $upstream_status | proxy_pass http://10.0.0.1:81/a;           | false
+            $upstream_addr   | proxy_pass http://app.example;             | true
+            $remote_addr     | return 204;                                | false
+            $remote_user     | return 204;                                | true
+            $proxy_host      | return 204;                                | true
+            $ssl_cipher      | return 204;                                | true
+            $request_length  | return 204;                                | true
+            """)
+    void aVariableThatMayDifferIsReportedOnItsFormatAndThroughMaps(String variable, String location, boolean differs)
+            throws IOException {
+        String source = """
+                log_format own '%1$s';
+                map %1$s $wanted { ~a 1; }
+                server { access_log /logs/a.log own if=$wanted; location / { %2$s } }
+                """.formatted(variable, location);
+
+        assertThat(reported(source, Verdict.DIFFERS))
+                .filteredOn(directive -> directive.matches("(log_format|access_log) .*"))
+                .hasSize(differs ? 2 : 0);
+    }
+
+    @Test
+    void theAttemptsOnSeveralServersAreReported() throws IOException {
+        String source = """
+                upstream app { server 10.0.0.1; %s }
+                log_format own $upstream_status;
+                server { access_log /logs/a.log own; location / { proxy_pass http://app; } }
+                """;
+
+        assertThat(reported(source.formatted(""), Verdict.DIFFERS)).isEmpty();
+        assertThat(reported(source.formatted("server 10.0.0.2;"), Verdict.DIFFERS))
+                .contains("log_format own $upstream_status");
+    }
+
+    @Test
     void noLogIsNamedAfterTheRequest() throws IOException {
         String source = "server { access_log /logs/$host.log; return 204; }";
 

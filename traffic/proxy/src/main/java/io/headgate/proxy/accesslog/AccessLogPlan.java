@@ -83,6 +83,7 @@ public record AccessLogPlan(HostLogs defaults, Map<String, HostLogs> hosts, Zone
         final @Nullable VariableSaver saver;
 
         final Set<String> responseHeaders = new HashSet<>();
+        final Set<String> endpointHeaders = new HashSet<>();
         /** The request headers that templates name, in lower case. */
         final byte[][] headers;
 
@@ -116,6 +117,7 @@ public record AccessLogPlan(HostLogs defaults, Map<String, HostLogs> hosts, Zone
             for (LogTemplate template : templates) {
                 names.addAll(template.requestHeaders());
                 responseHeaders.addAll(template.responseHeaders());
+                endpointHeaders.addAll(template.endpointHeaders());
             }
             headers = names.stream().map(name -> ascii(name)).toArray(byte[][]::new);
         }

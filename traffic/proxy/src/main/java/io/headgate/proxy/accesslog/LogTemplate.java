@@ -91,6 +91,10 @@ public final class LogTemplate {
         return template.responseHeaders();
     }
 
+    Set<String> endpointHeaders() {
+        return template.arguments(Variable.ENDPOINT_HEADER);
+    }
+
     /** Returns the variables that a {@link LoggedRequest} cannot write by itself. */
     List<Template> otherVariables() {
         return Arrays.stream(parts)
@@ -100,7 +104,10 @@ public final class LogTemplate {
     }
 
     private static boolean isDirect(Variable variable) {
-        return variable == Variable.HEADER || variable == Variable.RESPONSE_HEADER || LoggedRequest.writes(variable);
+        return variable == Variable.HEADER
+                || variable == Variable.RESPONSE_HEADER
+                || variable == Variable.ENDPOINT_HEADER
+                || LoggedRequest.writes(variable);
     }
 
     /** Appends the line for a request that has ended, without a line break. */

@@ -91,6 +91,7 @@ public final class LoggedRequest implements LateValues {
     private @Nullable LogClock clock;
     private SavedVariables variables = SavedVariables.NONE;
     private List<Field> responseHeaders = List.of();
+    private List<Field> endpointHeaders = List.of();
     private @Nullable String givenId;
     private int endpointStatus;
     private long attemptStartNanos;
@@ -156,6 +157,7 @@ public final class LoggedRequest implements LateValues {
         connection = null;
         variables = SavedVariables.NONE;
         responseHeaders = List.of();
+        endpointHeaders = List.of();
         givenId = null;
         user = null;
         isHead = false;
@@ -279,12 +281,26 @@ public final class LoggedRequest implements LateValues {
         responseBytes += more;
     }
 
-    /** Records the status of an endpoint's response, which filters may yet replace. */
-    public void endpointResponded(int status, long firstByteNanos) {
-        endpointStatus = status;
+    /** Records an endpoint's response, which filters may yet edit or replace. */
+    public void endpointResponded(ResponseHead head, long firstByteNanos) {
+        endpointStatus = head.status();
         if (logs().needsEndpointDuration) {
             attemptStartNanos = System.nanoTime() - firstByteNanos;
         }
+        if (!logs().endpointHeaders.isEmpty()) {
+            endpointHeaders = named(head, logs().endpointHeaders);
+        }
+    }
+
+    private static List<Field> named(ResponseHead head, Set<String> lowerCaseNames) {
+        List<Field> headers = new ArrayList<>();
+        for (int i = 0; i < head.headerCount(); i++) {
+            String name = text(head.bytes(), head.nameStart(i), head.nameEnd(i)).toLowerCase(Locale.ROOT);
+            if (lowerCaseNames.contains(name)) {
+                headers.add(new Field(name, text(head.bytes(), head.valueStart(i), head.valueEnd(i))));
+            }
+        }
+        return headers;
     }
 
     /** Saves the headers that the client gets, if a log needs them. */
@@ -500,8 +516,17 @@ public final class LoggedRequest implements LateValues {
 
     @Override
     public String responseHeader(String lowerCaseName) {
+        return joined(responseHeaders, lowerCaseName);
+    }
+
+    @Override
+    public String endpointHeader(String lowerCaseName) {
+        return joined(endpointHeaders, lowerCaseName);
+    }
+
+    private String joined(List<Field> headers, String lowerCaseName) {
         var joined = new StringJoiner(", ");
-        for (Field header : responseHeaders) {
+        for (Field header : headers) {
             if (header.name().equals(lowerCaseName)) {
                 joined.add(masked(header.value()));
             }

@@ -54,9 +54,9 @@ final class AccessLogEntry {
         }
     }
 
-    void endpointResponded(int status, long firstByteNanos) {
+    void endpointResponded(ResponseHead head, long firstByteNanos) {
         if (logged != null) {
-            logged.endpointResponded(status, firstByteNanos);
+            logged.endpointResponded(head, firstByteNanos);
         }
     }
 

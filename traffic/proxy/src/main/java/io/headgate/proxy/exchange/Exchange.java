@@ -451,7 +451,7 @@ public final class Exchange {
         status = head.status();
         responseFraming = head.framing();
         if (logEntry != null && fromEndpoint) {
-            logEntry.endpointResponded(original.status(), headLatencyNanos());
+            logEntry.endpointResponded(original, headLatencyNanos());
         }
         if (request == null) {
             return head;

@@ -15,7 +15,12 @@ public interface LateValues {
     @Nullable
     AuthenticatedUser user();
 
-    /** Returns the value of a variable of the phase {@link Template.Phase#LOG}. */
+    /** Like {@link #responseHeader}, as an endpoint sent it. Only a log has it. */
+    default String endpointHeader(String lowerCaseName) {
+        return "";
+    }
+
+    /** Returns the value of another variable of the phase {@link Template.Phase#LOG}. */
     default String logged(Variable variable) {
         return "";
     }

@@ -37,6 +37,7 @@ public final class SavedVariables {
             case USER, CLAIM -> VariableValues.ofUser(reference, late.user());
             case STATUS -> Integer.toString(late.status());
             case RESPONSE_HEADER -> late.responseHeader(reference.argument());
+            case ENDPOINT_HEADER -> late.endpointHeader(reference.argument());
             default -> late.logged(variable);
         };
     }

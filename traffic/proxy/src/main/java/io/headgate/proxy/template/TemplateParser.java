@@ -93,7 +93,9 @@ final class TemplateParser {
                 .matches()) {
             throw new TemplateSyntaxException(new Reference(variable, argument) + " needs a valid name after the dot");
         }
-        boolean isHeader = variable == Variable.HEADER || variable == Variable.RESPONSE_HEADER;
+        boolean isHeader = variable == Variable.HEADER
+                || variable == Variable.RESPONSE_HEADER
+                || variable == Variable.ENDPOINT_HEADER;
         return new Reference(variable, isHeader ? argument.toLowerCase(Locale.ROOT) : argument);
     }
 

@@ -56,6 +56,7 @@ public enum Variable {
     POOL("pool", Phase.LOG),
     ENDPOINT("endpoint", Phase.LOG),
     ENDPOINT_STATUS("endpoint-status", Phase.LOG),
+    ENDPOINT_HEADER("endpoint-header.", Phase.LOG),
     ENDPOINT_DURATION("endpoint-duration", Phase.LOG),
     FIRST_BYTE("first-byte", Phase.LOG),
     TLS_VERSION("tls-version", Phase.LOG),
