@@ -85,6 +85,8 @@ class SecurityPageTest {
             entry(
                     "A shared configuration reads no map",
                     "MapReaderTest aSharedConfigurationReadsNoMapOutsideNodeFilesOrFromCredentials"),
+            entry("A shared configuration's access logs", "LogFileGuardTest otherFilesAreRejected"),
+            entry("A client's text cannot end", "AccessLogFormatsTest noVariableRevealsASecretParameter"),
             entry("A map does not", "MapRoutesTest aClientCannotChooseTheHostOfARedirectThroughAMap"),
             entry("A file name in a listing", "FilesFilterTest aListingEscapesEveryNameAndItsLinksLeadToTheFiles"),
             entry("A `stats` route is", "StatsRouteTest theRouteIsReadOnlyAndItsRestrictionsApply"),

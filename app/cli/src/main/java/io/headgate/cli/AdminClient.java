@@ -3,7 +3,6 @@ package io.headgate.cli;
 import io.headgate.base.AddressText;
 import io.headgate.base.Attempt;
 import io.headgate.base.Json;
-import io.headgate.base.WildcardAddresses;
 import io.headgate.configuration.model.EndpointAddress;
 import java.io.IOException;
 import java.io.InputStream;
@@ -60,7 +59,7 @@ public final class AdminClient {
     /** By its number, so that the name cannot stand for another machine when it is asked for again. */
     private static EndpointAddress onLoopback(EndpointAddress address) {
         try {
-            InetAddress found = WildcardAddresses.toLoopback(InetAddress.getByName(address.host()));
+            InetAddress found = InetAddress.getByName(address.host());
             if (found.isLoopbackAddress()) {
                 return new EndpointAddress(AddressText.of(found), address.port());
             }

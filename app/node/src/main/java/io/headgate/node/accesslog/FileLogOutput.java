@@ -27,7 +27,7 @@ final class FileLogOutput implements LogOutput {
         this.file = file;
     }
 
-    /** A failure to create a log's directory. It does not reject a configuration: the directory may be mounted later. */
+    /** A failure to create a log's directory. It rejects no configuration: the directory may be mounted later. */
     static final class NoDirectoryException extends IOException {
         NoDirectoryException(String message, IOException cause) {
             super(message, cause);

@@ -65,7 +65,7 @@ final class PoolReader {
     /** Netty asks a TLS client for no other kind of key, so the endpoint would get no certificate. */
     private static final List<String> CLIENT_KEY_ALGORITHMS = List.of("RSA", "EC");
 
-    /** RFC 5280, section 4.2.1.6. Without {@code *}, which would be compared literally. The length is SPIFFE's limit. */
+    /** RFC 5280, section 4.2.1.6. Without {@code *}, which would be compared literally. The length is SPIFFE's. */
     private static final TextRule URI_SAN = new TextRule(
             Pattern.compile("(?!URI:)[A-Za-z][A-Za-z0-9+.-]*:[!-~&&[^*]]+"),
             2_048,

@@ -400,7 +400,9 @@ final class ProxyPass {
     }
 
     private void timeouts() {
-        scope.use(module + "_read_timeout").map(NginxValues::time).ifPresent(timeout -> {
+        scope.use(module + "_read_timeout").ifPresent(directive -> {
+            Duration timeout = NginxValues.time(directive);
+            directive.entry().differs("It ends with the response's headers. Set timeout to bound a body that stalls.");
             if (timeout.toSeconds() != 60) {
                 route.put("per-try-timeout", NginxListeners.atLeastASecond(timeout));
             }

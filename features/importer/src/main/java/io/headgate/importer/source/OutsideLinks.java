@@ -49,7 +49,7 @@ public final class OutsideLinks {
             return Optional.empty();
         }
         String named = String.join(", ", links.subList(0, Math.min(links.size(), MAX_NAMED)));
-        return Optional.of("Links that lead out of " + root + " get 404: " + named
+        return Optional.of("Links that lead out of " + root + " count as missing: " + named
                 + (links.size() > MAX_NAMED ? " and " + (links.size() - MAX_NAMED) + " more" : "")
                 + ". List the directories that they may reach in files.symlinks.");
     }

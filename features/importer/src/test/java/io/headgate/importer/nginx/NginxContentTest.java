@@ -67,7 +67,7 @@ final class NginxContentTest {
                 .singleElement()
                 .extracting(Finding::message)
                 .asString()
-                .contains("get 404: theme/storage -> " + uploads.toRealPath() + ". List");
+                .contains("count as missing: theme/storage -> " + uploads.toRealPath() + ". List");
     }
 
     @Test

@@ -176,6 +176,12 @@ final class NginxOperationTest {
     }
 
     @Test
+    void aReadTimeoutDoesNotCoverTheBody() throws IOException {
+        assertThat(reported("location / { proxy_read_timeout 2s; " + PASS + " }", Verdict.DIFFERS))
+                .containsExactly("proxy_read_timeout 2s");
+    }
+
+    @Test
     void headersWithUnderscoresAreDroppedUnlessAServerKeepsThem() throws IOException {
         String keeping = "server { server_name a.example; underscores_in_headers on; }";
 

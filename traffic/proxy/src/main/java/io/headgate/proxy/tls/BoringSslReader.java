@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * loop.
  *
  * <p>The engine closes its output when it reads {@code close_notify}, so a client that half-closes would lose its
- * response. BoringSSL itself keeps writing, and the alert cannot be recognised before it is decrypted. This class can go
- * when the engine supports a half-close (RFC 8446, section 6.1).
+ * response. BoringSSL itself keeps writing, and the alert cannot be recognised before it is decrypted. This class can
+ * go when the engine supports a half-close (RFC 8446, section 6.1).
  */
 final class BoringSslReader {
     /** The engine's BIO, for which it has no accessor. Null if it is inaccessible, as it is on the module path. */
