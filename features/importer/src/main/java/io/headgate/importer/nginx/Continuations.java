@@ -64,7 +64,7 @@ final class Continuations {
 
     /**
      * Returns the variables that the remaining steps may read. Those that derive from the old path or query are taken
-     * from the target that the client sent.
+     * from the target that the client sent. Requests that differ only in other variables share a mark.
      */
     private static Map<String, ValueTemplate> lasting(
             SymbolicRequest request, NginxDirective cause, NginxScope scope, int step) {
@@ -72,6 +72,8 @@ final class Continuations {
         Lookups lookups = server.translation.lookups;
         Map<String, ValueTemplate> lasting = new HashMap<>(server.hostCaptures);
         lasting.keySet().removeIf(LookupTable::isGroup);
+        boolean isInServerScript = scope.block().name().equals("server")
+                && step < scope.block().children().size();
         new TreeMap<>(request.variables).forEach((name, value) -> {
             boolean changes = lookups.dependsOnTarget(value);
             if (LookupTable.isGroup(name)) {
@@ -80,6 +82,7 @@ final class Continuations {
                 }
             } else if (server.variables.sets(name)
                     ? server.translation.isRead("$" + name)
+                            && (isInServerScript || server.translation.isReadAfterServerScript(name))
                     : changes
                             && server.variables.isReadInLocations(name)
                             && server.translation.table(name).isPresent()) {

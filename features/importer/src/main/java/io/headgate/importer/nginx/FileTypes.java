@@ -5,6 +5,7 @@ import io.headgate.importer.nginx.LocationOrder.Selector;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.output.OutputMap;
+import io.headgate.importer.output.ValueTemplate;
 import io.headgate.proxy.files.MediaTypes;
 import java.util.List;
 import java.util.Locale;
@@ -163,6 +164,15 @@ final class FileTypes {
             response.entry().differs("The type of the body is fixed. In nginx it follows the extension of the path.");
         }
         return withCharset(of(extension(path.start())));
+    }
+
+    /** Returns {@code $sent_http_content_type} for a {@code return} without a body. */
+    ValueTemplate ofEmptyBody(NginxDirective response) {
+        KnownText path = request.known(request.uri);
+        if (!configured.isEmpty() && !path.isComplete()) {
+            response.entry().differs("$sent_http_content_type is fixed. In nginx it follows the path's extension.");
+        }
+        return ValueTemplate.literal(of(extension(path.start())));
     }
 
     private String withCharset(String type) {

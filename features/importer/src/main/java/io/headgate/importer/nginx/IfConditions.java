@@ -137,6 +137,16 @@ final class IfConditions {
         if (KnownText.of(subject).isEqualTo(text) == Truth.NEVER) {
             return false;
         }
+        Lookups lookups = request.server.translation.lookups;
+        if (!lookups.mayBe(subject, text)) {
+            return false;
+        }
+        List<ValueTemplate.Part> parts = subject.parts();
+        var start = new ValueTemplate(parts.subList(0, parts.size() - 1));
+        if (parts.getLast() instanceof ValueTemplate.Literal(var end) && lookups.isLookup(start)) {
+            // All tests of a flag to which a script appends letters become tests of the lookup that it starts with.
+            return isEqual(start, text.substring(0, text.length() - end.length()));
+        }
         String name = TextConditions.variable(subject);
         return switch (name) {
             case "scheme", "port" -> isOnListener(name, equal);

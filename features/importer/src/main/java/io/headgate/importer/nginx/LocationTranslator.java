@@ -240,6 +240,11 @@ final class LocationTranslator {
             route.map("respond")
                     .put("body", body)
                     .put("content-type", new StaticContent(request).contentType(directive));
+        } else if (status < 400
+                && !RewriteScript.isRedirect(status)
+                && server.translation.isRead("$sent_http_content_type")) {
+            // nginx chooses a type for an empty response too, and evaluates the headers before it drops that of a 204.
+            request.variables.put("sent_http_content_type", new FileTypes(request).ofEmptyBody(directive));
         }
         return filters.addTo(route);
     }

@@ -7,6 +7,7 @@ import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -84,7 +85,10 @@ final class Lookups {
     /** The branches for the values of a lookup. They exclude one another, and the last needs no condition. */
     private record Branches(Map<RequestCondition, ValueTemplate> values, ValueTemplate otherwise) {}
 
+    private record Equation(ValueTemplate value, String text) {}
+
     private final NginxTranslation translation;
+    private final Map<Equation, Boolean> possibleTexts = new HashMap<>();
     private final OutputConfig output;
     private final Map<Lookup, String> placeholders = new HashMap<>();
     private final Map<String, Entry> entries = new HashMap<>();
@@ -358,6 +362,42 @@ final class Lookups {
                     .with(row -> withParameters(convert(lookup.filled(row.value()), purpose, conversion), arguments));
             return of(entry.source(), new Lookup(Kind.TABLE, lookup.name(), lookup.key(), table, arguments));
         });
+    }
+
+    /** Returns false if the {@code if} blocks that have built a value cannot give it a text. */
+    boolean mayBe(ValueTemplate value, String text) {
+        return possibleTexts.computeIfAbsent(new Equation(value, text), this::isPossible);
+    }
+
+    private boolean isPossible(Equation whole) {
+        Set<Equation> seen = new HashSet<>();
+        var open = new ArrayDeque<>(List.of(whole));
+        while (!open.isEmpty()) {
+            Equation next = open.remove();
+            List<ValueTemplate.Part> parts = next.value().parts();
+            Entry entry = entries.get(TextConditions.variable(next.value()));
+            if (!seen.add(next)) {
+                continue;
+            }
+            if (parts.isEmpty()) {
+                if (next.text().isEmpty()) {
+                    return true;
+                }
+            } else if (parts.getLast() instanceof ValueTemplate.Literal(var end)) {
+                if (next.text().endsWith(end)) {
+                    open.add(new Equation(
+                            new ValueTemplate(parts.subList(0, parts.size() - 1)),
+                            next.text().substring(0, next.text().length() - end.length())));
+                }
+            } else if (entry == null || entry.lookup().kind() != Kind.SELECTION) {
+                return true;
+            } else {
+                Lookup lookup = entry.lookup();
+                lookup.table().rows().forEach(row -> open.add(new Equation(lookup.filled(row.value()), next.text())));
+                open.add(new Equation(lookup.filled(lookup.table().otherwise()), next.text()));
+            }
+        }
+        return false;
     }
 
     /** Returns the texts that a value may have, with the default last, if they are all fixed. */

@@ -2,14 +2,19 @@ package io.headgate.importer.nginx;
 
 import io.headgate.configuration.model.HostTlsConfig;
 import io.headgate.configuration.yaml.TextRule;
+import io.headgate.importer.match.ConditionalRoute;
+import io.headgate.importer.match.RequestCondition;
 import io.headgate.importer.nginx.NginxListeners.NginxListener;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
+import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
 import io.headgate.importer.tls.ClientAuthSettings;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,13 +31,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * Translates servers into hosts. nginx selects a server by the listener and then the name, whereas a name belongs to
  * one host of Headgate. So a host gets the routes of every server with its name, each limited to that server's
- * listeners, and the host {@code *} those of the default servers. Confined to one import.
+ * listeners, and the host {@code *} those of the default servers. The servers on a single address of a listener come
+ * first in each of its hosts, with a condition on the local address. Confined to one import.
  */
 final class NginxHosts {
     private static final String ANY = "*";
 
-    /** The server for a name on each listener. */
-    private record Selection(Map<String, NginxScope> servers) {}
+    /**
+     * The server for a name, by the {@linkplain NginxListener#id id} of each listener.
+     *
+     * @param unnamed the listeners on which it is the default server, before which nginx tries the patterns
+     */
+    private record Selection(Map<String, NginxScope> servers, Set<String> unnamed) {
+        Selection() {
+            this(new LinkedHashMap<>(), new HashSet<>());
+        }
+    }
 
     /**
      * The settings that the names of one host share.
@@ -46,6 +60,7 @@ final class NginxHosts {
 
     private final NginxTranslation translation;
     private final Map<String, NginxListener> listeners = new LinkedHashMap<>();
+    private final List<NginxListener> denied = new ArrayList<>();
 
     NginxHosts(NginxTranslation translation) {
         this.translation = translation;
@@ -55,18 +70,21 @@ final class NginxHosts {
         List<NginxScope> servers = translation.top.own("server").stream()
                 .map(translation.top::enter)
                 .toList();
-        new NginxListeners(translation)
-                .translate(servers)
-                .forEach(listener -> listeners.put(listener.name(), listener));
+        for (NginxListener listener : new NginxListeners(translation).translate(servers)) {
+            if (listener.isDenied()) {
+                denied.add(listener);
+            } else {
+                listeners.put(listener.id(), listener);
+            }
+        }
         Map<String, Selection> byName = new LinkedHashMap<>();
-        var defaults = new Selection(new LinkedHashMap<>());
+        var defaults = new Selection();
         for (NginxListener listener : listeners.values()) {
-            defaults.servers().put(listener.name(), listener.defaultServer());
+            defaults.servers().put(listener.id(), listener.defaultServer());
+            defaults.unnamed().add(listener.id());
             for (NginxScope server : listener.servers()) {
                 for (String name : plainNames(server)) {
-                    byName.computeIfAbsent(name, _ -> new Selection(new LinkedHashMap<>()))
-                            .servers()
-                            .putIfAbsent(listener.name(), server);
+                    byName.computeIfAbsent(name, _ -> new Selection()).servers().putIfAbsent(listener.id(), server);
                 }
             }
         }
@@ -75,13 +93,14 @@ final class NginxHosts {
         boolean hasWildcards = byName.keySet().stream().anyMatch(name -> name.startsWith(ANY));
         Map<Host, List<String>> hosts = new LinkedHashMap<>();
         List<String> likeDefaults = new ArrayList<>();
-        byName.forEach((name, selection) -> {
-            boolean isLikeDefaults = selection.equals(defaults)
+        byName.forEach((name, named) -> {
+            Selection selection = onAllAddresses(name, named, byName);
+            boolean isLikeDefaults = selection.servers().equals(defaults.servers())
                     || (!hasWildcards
                             && defaults.servers()
                                     .entrySet()
                                     .containsAll(selection.servers().entrySet()));
-            String issuer = issuer(name, selection);
+            String issuer = issuer(name, named);
             if (isLikeDefaults && !hasPatterns && issuer == null) {
                 likeDefaults.add(name);
             } else {
@@ -94,13 +113,40 @@ final class NginxHosts {
         if (!listeners.isEmpty()) {
             host(likeDefaults, new Host(defaults, /* issuer= */ null, /* redirect= */ null));
         }
-        listeners.values().forEach(listener -> requireCertificate(listener, hosts.keySet()));
+        listeners.values().stream()
+                .filter(listener -> listener.localAddress().isEmpty())
+                .forEach(listener -> requireCertificate(listener, hosts.keySet()));
         Set<NginxScope> reachable = new HashSet<>();
         listeners.values().forEach(listener -> reachable.addAll(listener.servers()));
         servers.stream()
                 .filter(server -> !reachable.contains(server))
                 .forEach(server ->
                         server.block().entry().unsupported("None of its listen directives could be translated."));
+    }
+
+    /** A host gets its name's requests on all addresses of a listener, so it needs nginx's choice for each of them. */
+    private Selection onAllAddresses(String name, Selection named, Map<String, Selection> byName) {
+        List<String> served = listenerNames(named.servers().keySet());
+        var selection = new Selection();
+        listeners.forEach((id, listener) -> {
+            if (!served.contains(listener.name())) {
+                return;
+            }
+            NginxScope server = named.servers().get(id);
+            for (int dot = name.indexOf('.'); server == null && dot >= 0; dot = name.indexOf('.', dot + 1)) {
+                Selection wildcard = byName.get(ANY + name.substring(dot));
+                server = wildcard == null ? null : wildcard.servers().get(id);
+            }
+            if (server == null) {
+                selection.unnamed().add(id);
+            }
+            selection.servers().put(id, server == null ? listener.defaultServer() : server);
+        });
+        return selection;
+    }
+
+    private List<String> listenerNames(Collection<String> ids) {
+        return ids.stream().map(id -> listener(id).name()).distinct().toList();
     }
 
     private NginxListener listener(String name) {
@@ -131,7 +177,10 @@ final class NginxHosts {
         Set<OptionalInt> statuses = new HashSet<>();
         selection.servers().forEach((listenerName, server) -> {
             NginxListener listener = listener(listenerName);
-            if (listener.isTls() ? listener.port() != 443 : settings(listener).has("trusted-proxies")) {
+            if (listener.isTls()
+                    ? listener.port() != 443
+                    : settings(listener).has("trusted-proxies")
+                            || !listener.localAddress().isEmpty()) {
                 statuses.add(OptionalInt.empty());
             } else if (!listener.isTls()) {
                 statuses.add(HttpsRedirectServer.status(server, name));
@@ -186,8 +235,8 @@ final class NginxHosts {
         if (names.size() > 1) {
             host.put("aliases", names.subList(1, names.size()));
         }
-        List<String> served = List.copyOf(selection.servers().keySet());
-        if (served.size() < listeners.size()) {
+        List<String> served = listenerNames(selection.servers().keySet());
+        if (served.size() < listenerNames(listeners.keySet()).size()) {
             host.put("listeners", served);
         }
         Map<NginxScope, List<NginxListener>> byServer = new LinkedHashMap<>();
@@ -201,25 +250,63 @@ final class NginxHosts {
                 byServer.computeIfAbsent(server, _ -> new ArrayList<>()).add(listener(name));
             }
         });
-        ClientAuthSettings clientAuth = clientAuth(byServer, /* hasPatternServers= */ names.contains(ANY));
+        List<NginxListener> unnamed = listeners.values().stream()
+                .filter(listener -> selection.unnamed().contains(listener.id()))
+                .toList();
+        ClientAuthSettings clientAuth = clientAuth(byServer, unnamed);
         addTls(host, settings, clientAuth);
         // Routes behind a listener's client-auth name that listener, so that they do not depend on the redirect.
         boolean isProtected = routed.stream().anyMatch(name -> listener(name).clientAuth() != null);
-        var routes = new HostRoutes(isProtected ? served : routed);
-        if (names.contains(ANY)) {
-            addPatternServers(routes, clientAuth, name -> !name.startsWith("~"));
-            addPatternServers(routes, clientAuth, name -> name.startsWith("~"));
+        var routes = new HostRoutes(isProtected ? served : listenerNames(routed));
+        denied.stream().filter(part -> routed.contains(part.name())).forEach(part -> routes.add(denial(part)));
+        List<String> addresses = routed.stream()
+                .map(id -> listener(id).localAddress())
+                .distinct()
+                .sorted(Comparator.comparing(String::isEmpty))
+                .toList();
+        for (String address : addresses) {
+            List<NginxListener> withPatterns = on(address, unnamed);
+            addPatternServers(routes, withPatterns, clientAuth, name -> !name.startsWith("~"));
+            addPatternServers(routes, withPatterns, clientAuth, name -> name.startsWith("~"));
+            byServer.forEach((server, all) -> {
+                List<NginxListener> its = on(address, all);
+                if (!its.isEmpty()) {
+                    new ServerTranslator(translation, server, names, its, clientAuth, routes)
+                            .translate(conditions(its.getFirst()));
+                }
+            });
         }
-        byServer.forEach((server, its) ->
-                new ServerTranslator(translation, server, names, its, clientAuth, routes).translate(List.of()));
         routes.writeTo(host);
     }
 
+    private static List<NginxListener> on(String localAddress, List<NginxListener> candidates) {
+        return candidates.stream()
+                .filter(listener -> listener.localAddress().equals(localAddress))
+                .toList();
+    }
+
+    /** The routes for a single address take all its requests, so those for the other addresses need no condition. */
+    private static List<RequestCondition> conditions(NginxListener listener) {
+        String address = listener.localAddress();
+        return address.isEmpty()
+                ? List.of()
+                : List.of(TextConditions.text(ValueTemplate.variable("local-address"), WholeRegex.quote(address)));
+    }
+
+    /** Keeps the connections to an address from the servers on the other addresses. */
+    private static List<ConditionalRoute> denial(NginxListener part) {
+        OutputMap body = LocationTranslator.respond(403)
+                .put("access", NginxAccess.denyAll())
+                .comment("DENIED in place of " + part.listen().entry());
+        return List.of(new ConditionalRoute(conditions(part), null, body)
+                .under(List.of(new RequestCondition.ListenerIn(List.of(part.name())))));
+    }
+
     private @Nullable ClientAuthSettings clientAuth(
-            Map<NginxScope, List<NginxListener>> byServer, boolean hasPatternServers) {
+            Map<NginxScope, List<NginxListener>> byServer, List<NginxListener> withPatterns) {
         List<ClientAuthSettings.Use> uses = new ArrayList<>();
         byServer.forEach((server, its) -> its.forEach(listener -> uses.add(use(server, listener))));
-        for (NginxListener listener : hasPatternServers ? listeners.values() : List.<NginxListener>of()) {
+        for (NginxListener listener : withPatterns) {
             listener.servers().stream()
                     .filter(server -> !patterns(server).isEmpty())
                     .forEach(server -> uses.add(use(server, listener)));
@@ -248,9 +335,13 @@ final class NginxHosts {
     }
 
     /** nginx tries these after all other names: first those like {@code www.*}, then regular expressions. */
-    private void addPatternServers(HostRoutes routes, @Nullable ClientAuthSettings clientAuth, Predicate<String> kind) {
+    private void addPatternServers(
+            HostRoutes routes,
+            List<NginxListener> onOneAddress,
+            @Nullable ClientAuthSettings clientAuth,
+            Predicate<String> kind) {
         Map<NginxScope, List<NginxListener>> byServer = new LinkedHashMap<>();
-        for (NginxListener listener : listeners.values()) {
+        for (NginxListener listener : onOneAddress) {
             listener.servers()
                     .forEach(server -> byServer.computeIfAbsent(server, _ -> new ArrayList<>())
                             .add(listener));
@@ -271,7 +362,7 @@ final class NginxHosts {
                     translation.regex(directive, regex, /* ignoreCase= */ true);
                     server.block().use();
                     new ServerTranslator(translation, server, List.of(ANY), its, clientAuth, routes)
-                            .translate(directive, regex);
+                            .translate(conditions(its.getFirst()), directive, regex);
                 } catch (UntranslatableException e) {
                     e.report();
                 }

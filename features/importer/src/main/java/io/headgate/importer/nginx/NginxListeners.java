@@ -1,11 +1,13 @@
 package io.headgate.importer.nginx;
 
+import io.headgate.base.AddressText;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.nginx.syntax.NginxValues;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.Units;
 import io.headgate.importer.tls.ClientAuthSettings;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,6 +33,14 @@ final class NginxListeners {
     private static final List<String> PRIVATE_NETWORKS =
             List.of("127.0.0.0/8", "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "::1/128", "fc00::/7");
 
+    private static final List<String> TLS_SETTINGS = List.of(
+            "ssl_certificate",
+            "ssl_verify_client",
+            "ssl_client_certificate",
+            "ssl_trusted_certificate",
+            "ssl_verify_depth",
+            "ssl_crl");
+
     /** @param port 0 for a Unix socket, whose host is {@code unix:PATH} */
     record Address(String host, int port) {
         static Address of(NginxDirective listen) {
@@ -54,6 +64,15 @@ final class NginxListeners {
             return host.equals(ANY_IPV4) || host.equals(ANY_IPV6);
         }
 
+        /** Returns the host as {@code ${local-address}} has it. */
+        String canonicalHost(NginxDirective listen) {
+            try {
+                return AddressText.of(InetAddress.ofLiteral(host));
+            } catch (IllegalArgumentException _) {
+                throw listen.invalid(host + " (expected: an IP address)");
+            }
+        }
+
         /** Returns the address of the listener: one for IPv4 and IPv6 takes the place of nginx's two sockets. */
         Address socket() {
             return isWildcard() ? new Address("", port) : this;
@@ -68,20 +87,29 @@ final class NginxListeners {
     }
 
     /**
-     * A listener of the output.
+     * A listener of the output, or the part of one for a local address that has servers of its own.
      *
+     * @param localAddress the address of that part; empty for all other connections of the listener
+     * @param isDenied whether the part needs settings that the listener does not have
      * @param servers those that listen on it, in the order of the file
      * @param clientAuth the listener's own policy
      * @param listen the first directive for it
      */
     record NginxListener(
             String name,
+            String localAddress,
+            boolean isDenied,
             int port,
             boolean isTls,
             List<NginxScope> servers,
             NginxScope defaultServer,
             @Nullable ClientAuthSettings clientAuth,
-            NginxDirective listen) {}
+            NginxDirective listen) {
+        /** Returns a text that also tells the parts of a listener apart. */
+        String id() {
+            return localAddress.isEmpty() ? name : name + " " + localAddress;
+        }
+    }
 
     private record Listen(NginxDirective directive, NginxScope server) {
         boolean has(String flag) {
@@ -115,39 +143,148 @@ final class NginxListeners {
         }
         List<NginxListener> listeners = new ArrayList<>();
         sockets.forEach((address, listens) -> {
-            List<Listen> wildcard = sockets.getOrDefault(new Address("", address.port()), List.of());
-            if (address.host().isEmpty() || wildcard.isEmpty()) {
-                listeners.add(listener(address, listens));
-            } else {
-                listens.forEach(listen -> reportOverlap(listen, wildcard));
+            if (address.host().isEmpty()) {
+                listeners.addAll(wildcardListener(address, listens, sockets));
+            } else if (!sockets.containsKey(new Address("", address.port()))) {
+                listeners.add(listener(address, listens, List.of()));
             }
         });
         return listeners;
     }
 
-    /** Moving the server to the wildcard listener would open it to clients that could not reach it before. */
-    private static void reportOverlap(Listen listen, List<Listen> wildcard) {
-        if (wildcard.stream().anyMatch(other -> other.server().equals(listen.server()))) {
-            listen.directive().entry().unnecessary("The server also listens on all addresses of this port.");
+    /**
+     * Returns the listener for all addresses of a port, and its parts. As in nginx, one socket accepts the connections
+     * to single addresses too, and those see only the servers that name their address.
+     */
+    private List<NginxListener> wildcardListener(
+            Address wildcard, List<Listen> listens, Map<Address, List<Listen>> sockets) {
+        boolean isOnlyIpv4 = listens.stream()
+                .allMatch(listen -> Address.of(listen.directive()).host().equals(ANY_IPV4));
+        Map<String, List<Listen>> parts = new LinkedHashMap<>();
+        sockets.forEach((address, own) -> {
+            if (address.port() != wildcard.port() || address.host().isEmpty()) {
+                return;
+            }
+            for (Listen listen : own) {
+                if (isOnlyIpv4 && address.host().startsWith("[")) {
+                    listen.directive()
+                            .entry()
+                            .unsupported("Listeners must not overlap, and another one takes this port on all IPv4"
+                                    + " addresses. Let that one listen on [::] too, or use another port.");
+                } else {
+                    parts.computeIfAbsent(address.canonicalHost(listen.directive()), _ -> new ArrayList<>())
+                            .add(listen);
+                }
+            }
+        });
+        parts.values().removeIf(own -> isRedundant(own, listens));
+        List<Listen> sharing = parts.values().stream()
+                .filter(own -> canShare(own, listens))
+                .flatMap(List::stream)
+                .toList();
+        NginxListener whole = listener(wildcard, listens, sharing);
+        List<NginxListener> listeners = new ArrayList<>(List.of(whole));
+        parts.forEach((address, own) -> {
+            boolean isDenied = !canShare(own, listens);
+            own.forEach(listen -> reportPart(listen.directive(), isDenied, whole));
+            listeners.add(new NginxListener(
+                    whole.name(),
+                    address,
+                    isDenied,
+                    whole.port(),
+                    whole.isTls(),
+                    servers(own),
+                    defaultServer(own),
+                    whole.clientAuth(),
+                    own.getFirst().directive()));
+        });
+        return listeners;
+    }
+
+    private static void reportPart(NginxDirective listen, boolean isDenied, NginxListener whole) {
+        if (isDenied) {
+            listen.entry()
+                    .denied("One listener takes this port on all addresses, and its TLS or PROXY protocol settings"
+                            + " differ. Give each server an address, or this one another port.");
+        } else if (whole.isTls()
+                && whole.servers().stream()
+                                .map(NginxListeners::tlsSettings)
+                                .distinct()
+                                .count()
+                        > 1) {
+            listen.entry().differs("A name gets the same certificate on all addresses of this port.");
         } else {
-            listen.directive()
-                    .entry()
-                    .unsupported("Listeners must not overlap, and another one takes this port on all"
-                            + " addresses. Give each server an address, or this one another port.");
+            listen.use();
         }
     }
 
-    private NginxListener listener(Address address, List<Listen> listens) {
-        List<NginxDirective> directives =
-                listens.stream().map(listen -> listen.directive().use()).toList();
-        List<NginxScope> servers =
-                listens.stream().map(Listen::server).distinct().toList();
-        NginxScope first = listens.stream()
+    /** Whether connections to a single address get just what those to the other addresses get. */
+    private static boolean isRedundant(List<Listen> own, List<Listen> wildcard) {
+        boolean isRedundant = servers(own).equals(servers(wildcard))
+                && defaultServer(own).equals(defaultServer(wildcard))
+                && canShare(own, wildcard);
+        if (isRedundant) {
+            own.forEach(listen ->
+                    listen.directive().entry().unnecessary("The server also listens on all addresses of this port."));
+        }
+        return isRedundant;
+    }
+
+    /** Whether the listener for all addresses sets up a connection as the servers on a single address would. */
+    private static boolean canShare(List<Listen> own, List<Listen> wildcard) {
+        if (isTls(own) != isTls(wildcard) || has(own, "proxy_protocol") != has(wildcard, "proxy_protocol")) {
+            return false;
+        }
+        List<String> handshake = List.of("ssl_protocols", "ssl_ciphers", "ssl_ecdh_curve");
+        return !isTls(own)
+                || (settings(defaultServer(own), handshake).equals(settings(defaultServer(wildcard), handshake))
+                        && servers(wildcard).stream()
+                                .map(NginxListeners::tlsSettings)
+                                .toList()
+                                .containsAll(servers(own).stream()
+                                        .map(NginxListeners::tlsSettings)
+                                        .toList()));
+    }
+
+    private static List<String> tlsSettings(NginxScope server) {
+        return settings(server, TLS_SETTINGS);
+    }
+
+    private static List<String> settings(NginxScope server, List<String> names) {
+        return names.stream()
+                .flatMap(name -> server.all(name).stream())
+                .map(directive -> directive.name() + directive.args())
+                .toList();
+    }
+
+    private static boolean has(List<Listen> listens, String flag) {
+        return listens.stream().anyMatch(listen -> listen.has(flag));
+    }
+
+    private static boolean isTls(List<Listen> listens) {
+        return has(listens, "ssl") || defaultServer(listens).isOn("ssl");
+    }
+
+    private static List<NginxScope> servers(List<Listen> listens) {
+        return listens.stream().map(Listen::server).distinct().toList();
+    }
+
+    private static NginxScope defaultServer(List<Listen> listens) {
+        return listens.stream()
                 .filter(listen -> listen.has("default_server") || listen.has("default"))
                 .findFirst()
                 .orElse(listens.getFirst())
                 .server();
-        boolean isTls = listens.stream().anyMatch(listen -> listen.has("ssl")) || first.isOn("ssl");
+    }
+
+    /** @param sharing the directives for single addresses, whose servers get the listener's settings too */
+    private NginxListener listener(Address address, List<Listen> listens, List<Listen> sharing) {
+        List<NginxDirective> directives =
+                listens.stream().map(listen -> listen.directive().use()).toList();
+        List<NginxScope> servers =
+                servers(Stream.concat(listens.stream(), sharing.stream()).toList());
+        NginxScope first = defaultServer(listens);
+        boolean isTls = isTls(listens);
         OutputMap listener = OutputMap.of("bind", address.bind(directives))
                 .source(directives.getFirst().entry());
         if (address.port() == 0) {
@@ -173,9 +310,11 @@ final class NginxListeners {
         String name = address.port() == 0 ? "unix" : isUsualPort ? protocol : protocol + "-" + address.port();
         return new NginxListener(
                 translation.output.addListener(name, listener),
+                /* localAddress= */ "",
+                /* isDenied= */ false,
                 address.port(),
                 isTls,
-                servers,
+                servers(listens),
                 first,
                 isTls ? tls.clientAuth() : null,
                 directives.getFirst());

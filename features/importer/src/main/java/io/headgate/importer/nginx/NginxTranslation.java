@@ -30,6 +30,8 @@ final class NginxTranslation {
     private static final Pattern CACHING_OR_LOGGING =
             Pattern.compile("\\w+_(cache\\w*|no_cache)|access_log|log_format");
 
+    private static final Set<String> SCRIPT_STEPS = Set.of("if", "set", "rewrite", "return");
+
     final OutputConfig output;
     final NginxScope top;
     final NginxPools pools;
@@ -52,6 +54,7 @@ final class NginxTranslation {
     private final Map<NginxDirective, UntranslatableException> failures = new HashMap<>();
     private final Map<NginxDirective, ScriptIndex> scripts = new HashMap<>();
     private final Set<String> readVariables = new HashSet<>(Set.of("$args", "$limit_rate"));
+    private final Set<String> readAfterServerScript = new HashSet<>();
     private final Map<String, Optional<SearchRegex>> regexes = new HashMap<>();
 
     /** @param prefix absolute; the directory of nginx.conf */
@@ -83,6 +86,24 @@ final class NginxTranslation {
                         directive.args().stream().skip(directive.name().equals("set") ? 1 : 0))
                 .flatMap(argument -> VARIABLE.matcher(argument).results())
                 .forEach(variable -> readVariables.add("$" + variable.group(1).toLowerCase(Locale.ROOT)));
+        collectLaterReads(top.block(), /* isServerScript= */ false);
+    }
+
+    private void collectLaterReads(NginxDirective block, boolean isServerScript) {
+        for (NginxDirective directive : block.children()) {
+            boolean isStep = isServerScript && SCRIPT_STEPS.contains(directive.name());
+            if (!isStep) {
+                directive.args().stream()
+                        .flatMap(argument -> VARIABLE.matcher(argument).results())
+                        .forEach(name -> readAfterServerScript.add(name.group(1).toLowerCase(Locale.ROOT)));
+            }
+            collectLaterReads(directive, isStep || directive.name().equals("server"));
+        }
+    }
+
+    /** Whether anything but the script of a server mentions a variable. */
+    boolean isReadAfterServerScript(String variable) {
+        return readAfterServerScript.contains(variable);
     }
 
     private static String variableOf(NginxDirective table) {

@@ -215,6 +215,21 @@ final class NginxVariables {
             case "https" -> ValueTemplate.literal(isTls(request) ? "on" : "");
             case "is_args" ->
                 ValueTemplate.literal(new IfConditions(request, directive).isEqual(request.args, "") ? "" : "?");
+            case "http2" ->
+                lookups.choice(
+                        directive,
+                        name,
+                        ValueTemplate.variable("protocol"),
+                        "HTTP/2",
+                        isTls(request) ? "h2" : "h2c",
+                        ValueTemplate.EMPTY);
+            case "http3" -> ValueTemplate.EMPTY;
+            case "hostname" ->
+                inHeader(name, ValueTemplate.variable("local-address"), "Headgate sends its local address instead.");
+            case "date_gmt", "date_local", "time_local", "time_iso8601" ->
+                directive.name().matches("add_header|more_set_headers")
+                        ? inHeader(name, ValueTemplate.EMPTY, "It is left out. The header Date has the time.")
+                        : PathCaptures.unknown("$" + name);
             case "invalid_referer" -> ValueTemplate.literal(ValidReferers.accept(request) ? "" : "1");
             case "ssl_protocol" ->
                 isTls(request)
@@ -244,6 +259,16 @@ final class NginxVariables {
                         : groupOfMap(name);
             }
         };
+    }
+
+    /** Returns a stand-in that is good enough for a header, but not for a condition or a path. */
+    private ValueTemplate inHeader(String name, ValueTemplate standIn, String effect) {
+        if (!directive.name().matches("\\w+_set_headers?|\\w+_param|add_header")
+                || directive.arg(0).matches("(?i)host|script_filename")) {
+            return PathCaptures.unknown("$" + name + " here");
+        }
+        directive.entry().differs("$" + name + " has no equivalent. " + effect);
+        return standIn;
     }
 
     private static boolean isTls(SymbolicRequest request) {

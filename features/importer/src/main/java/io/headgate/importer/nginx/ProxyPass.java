@@ -247,9 +247,18 @@ final class ProxyPass {
         if (rest > 0 || uris.size() != 1) {
             throw new UntranslatableException(split, "Make it select only the upstream, and end it with *.");
         }
-        split.entry()
-                .differs("Headgate selects a pool for each request, whatever its key. Add persistence to the route to"
-                        + " keep a client on one pool. In headers, all requests get the value of the largest share.");
+        boolean isByClient = NginxVariables.names(split.arg(0))
+                .map(name -> name.replaceFirst("^binary_", ""))
+                .toList()
+                .equals(List.of("remote_addr"));
+        if (isByClient) {
+            route.map("persistence").put("source", true);
+        }
+        String selection = isByClient
+                ? "A client stays on one pool, but not always on the one that nginx chose."
+                : "Headgate selects a pool for each request, whatever its key. Add persistence to the route to keep a"
+                        + " client on one pool.";
+        split.entry().differs(selection + " In headers, all requests get the value of the largest share.");
         return weights;
     }
 

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Translates one server into routes of one host. Confined to one import. */
@@ -84,14 +85,14 @@ final class ServerTranslator {
                 .forEach(group -> hostCaptures.put(group.group(1).toLowerCase(Locale.ROOT), ValueTemplate.EMPTY));
     }
 
-    /** Adds the routes for the requests whose host matches an expression of a {@code server_name}. */
-    void translate(NginxDirective names, String source) {
+    /** Adds the routes for the requests that meet the conditions, and whose host matches a {@code server_name}. */
+    void translate(List<RequestCondition> conditions, NginxDirective names, String source) {
         RequestCondition host = TextConditions.host(translation, names, source);
         var request = new SymbolicRequest(this, BranchExplorer.of(names.entry().at(), List.of()), scope);
         request.captureFromText(
                 names, translation.regex(names, source, /* ignoreCase= */ true), ValueTemplate.variable("host"));
         hostCaptures.putAll(request.variables);
-        translate(List.of(host));
+        translate(Stream.concat(conditions.stream(), Stream.of(host)).toList());
     }
 
     /** Adds the routes for the requests that meet the conditions. */

@@ -458,8 +458,25 @@ final class NginxImporterTest {
                 server { listen 127.0.0.1:80; server_name admin.example.com; return 200 secret; }
                 """);
 
-        assertThat(output(result)).doesNotContain("secret");
-        assertThat(reported(result, Verdict.UNSUPPORTED)).contains("listen 127.0.0.1:80");
+        assertThat(output(result))
+                .containsOnlyOnce("bind:")
+                .containsOnlyOnce("secret")
+                .containsSubsequence("${local-address}", "127\\.0\\.0\\.1", "secret", "status: 204");
+        assertThat(reported(result, Verdict.UNSUPPORTED)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"proxy_protocol", "ssl; ssl_certificate a.pem; ssl_certificate_key a.key"})
+    void anAddressWhoseConnectionsNeedOtherSettingsIsDenied(String settings) throws IOException {
+        ImportResult result = imported("""
+                server { listen 80; return 204; }
+                server { listen 127.0.0.1:80 %s; return 200 secret; }
+                """.formatted(settings));
+
+        assertThat(output(result))
+                .doesNotContain("secret")
+                .containsSubsequence("${local-address}", "deny: [all]", "status: 204");
+        assertThat(reported(result, Verdict.DENIED)).singleElement().asString().startsWith("listen 127.0.0.1:80");
     }
 
     @Test

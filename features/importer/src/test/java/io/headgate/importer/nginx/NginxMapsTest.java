@@ -154,9 +154,55 @@ final class NginxMapsTest {
                 """);
 
         assertThat(output(result))
-                .contains("split: { next-80: 50, stable-80: 9950 }")
+                .contains("split: { next-80: 50, stable-80: 9950 }", "persistence: { source: true }")
                 .doesNotContain("pool:");
         assertThat(reported(result, Verdict.DIFFERS)).contains("split_clients $remote_addr $app");
+    }
+
+    @Test
+    void aFlagThatOnlyTheServersScriptReadsDoesNotCopyTheLocations() throws IOException {
+        String output = output(imported("""
+                server {
+                    root /srv;
+                    set $flag "";
+                    if ($arg_a = "") { set $flag "${flag}a"; }
+                    if (-f $document_root/b$uri) { set $flag "${flag}b"; }
+                    if ($flag = ab) { return 410; }
+                    if (-f $document_root/c$uri) { set $flag "${flag}c"; }
+                    if ($flag = ac) { return 409; }
+                    location /only { return 418; }
+                }
+                """));
+
+        assertThat(output).containsOnlyOnce("418").containsOnlyOnce("text:").containsOnlyOnce("/b${path}");
+    }
+
+    @Test
+    void variablesWithoutAnEquivalentHaveAStandInOnlyInHeaders() throws IOException {
+        ImportResult result = imported("""
+                server {
+                    root /srv;
+                    add_header X-Node $hostname;
+                    add_header X-Protocol $http2;
+                    add_header Last-Modified $date_gmt;
+                    location /a { if ($hostname = a) { return 403; } }
+                }
+                """);
+
+        assertThat(output(result)).contains("${local-address}", "h2c", "remove: [last-modified]");
+        assertThat(reported(result, Verdict.DIFFERS))
+                .contains("add_header X-Node $hostname", "add_header Last-Modified $date_gmt");
+        assertThat(reported(result, Verdict.DENIED)).hasSize(1);
+    }
+
+    @Test
+    void anEmptyResponseExpiresByTheTypeThatNginxGivesIt() throws IOException {
+        ImportResult result = imported("""
+                map $sent_http_content_type $lifetime { default off; text/plain 1h; }
+                server { default_type text/plain; location = /ping { expires $lifetime; return 204; } }
+                """);
+
+        assertThat(output(result)).contains("expires: 1h");
     }
 
     @Test
