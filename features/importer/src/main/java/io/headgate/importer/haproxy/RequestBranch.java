@@ -172,13 +172,13 @@ final class RequestBranch {
                 : new FetchedSample.Text(path);
     }
 
-    /** Records the group that holds the rest of the client's path behind a start; an empty template if there is none. */
+    /** Records the group with the rest of the client's path behind a start; an empty template if there is none. */
     void setRest(ValueTemplate group, String start) {
         rest = group;
         removedStart = start;
     }
 
-    /** Returns whether anything but the path uses the groups of the last expression, which another one would replace. */
+    /** Whether anything but the path uses the groups of the last expression, which another one would replace. */
     boolean usesGroups() {
         return Stream.of(
                         Stream.of(query),

@@ -103,8 +103,8 @@ final class RoutePlanner {
     }
 
     /**
-     * Splits a branch by the condition of an earlier edit whose header a rule reads. Returns whether it did, and has put
-     * the rule back.
+     * Splits a branch by the condition of an earlier edit whose header a rule reads. Returns whether it did, and has
+     * put the rule back.
      */
     private boolean decideEditsBefore(ProxyRule rule, RequestBranch branch) {
         HeaderRuleEdits edits = branch.requestHeaders();

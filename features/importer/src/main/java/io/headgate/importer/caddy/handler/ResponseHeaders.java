@@ -134,7 +134,7 @@ final class ResponseHeaders {
      * Writes the edits of a route.
      *
      * @param own the edits of the handler that responds
-     * @param section {@code success} if the own and the deferred edits do not apply to errors, and else {@code response}
+     * @param section {@code success} if the own and the deferred edits do not apply to errors, else {@code response}
      * @param hasEndpoint whether the response can have any header before the edits
      */
     void writeTo(OutputMap route, List<HeaderEdit> own, String section, boolean hasEndpoint) {

@@ -40,8 +40,8 @@ final class SiteDefaults {
     }
 
     /**
-     * Moves the fixed headers that a deferred {@code header} sets for every endpoint's response and every file. Errors do
-     * not have them in Caddy, so their routes remove them again.
+     * Moves the fixed headers that a deferred {@code header} sets for every endpoint's response and every file. Errors
+     * do not have them in Caddy, so their routes remove them again.
      */
     private static void moveDeferredHeaders(List<OutputMap> routes, OutputMap host) {
         List<OutputMap> responding = routes.stream()
