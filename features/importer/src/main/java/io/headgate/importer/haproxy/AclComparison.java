@@ -69,7 +69,7 @@ record AclComparison(
                                 .toList()));
             case FetchedSample.Lookup lookup -> ofLookup(lookup);
             case FetchedSample.Rate rate -> StickCounters.exceeds(rate, texts);
-            case FetchedSample.Count(var header) -> ofCount(header);
+            case FetchedSample.Count(var header, var countsLines) -> ofCount(header, countsLines);
             case FetchedSample.Target _ -> withPatterns(patterns -> new UrlComparison(this).of(patterns));
             case FetchedSample.Length _ -> ofLength();
             case FetchedSample.Version _ -> ofVersion();
@@ -173,18 +173,28 @@ record AclComparison(
         return matches;
     }
 
-    /** Headgate can tell only whether a header is present. */
-    private AclCondition ofCount(String header) {
+    /** Headgate can tell whether a header has no value, one or several: its variable joins lines with commas. */
+    private AclCondition ofCount(String header, boolean countsLines) {
         // Headgate rejects a request that repeats one of these.
         int most = header.matches("host|content-length") ? 1 : 100;
         if (!isNumeric()
-                || IntStream.rangeClosed(2, most).anyMatch(count -> matchesNumber(count) != matchesNumber(1))) {
-            return new Undecidable("Headgate cannot count the occurrences of a header.");
+                || IntStream.rangeClosed(3, most).anyMatch(count -> matchesNumber(count) != matchesNumber(2))) {
+            return new Undecidable("Headgate can tell only whether a header has no value, one or several.");
         }
         AclCondition present = AclCondition.test(Subject.HEADER, header, List.of(AclPattern.ANYTHING));
-        return AclCondition.anyOf(List.of(
-                matchesNumber(0) ? present.negate() : AclCondition.never(),
-                matchesNumber(1) ? present : AclCondition.never()));
+        AclCondition counted = matchesNumber(1) ? present : AclCondition.never();
+        if (most > 1 && matchesNumber(1) != matchesNumber(2)) {
+            if (header.equals("cookie") || (countsLines && mustBeExact.getAsBoolean())) {
+                return new Undecidable("Headgate cannot count the lines of a header.");
+            }
+            entry.differs("Every comma counts as the start of another value, also in quotes.");
+            AclCondition several = AclCondition.test(
+                    Subject.VARIABLE,
+                    "header." + header,
+                    List.of(new AclPattern(Mode.SUBSTRING, ",", /* ignoreCase= */ false)));
+            counted = matchesNumber(1) ? AclCondition.allOf(List.of(present, several.negate())) : several;
+        }
+        return AclCondition.anyOf(List.of(matchesNumber(0) ? present.negate() : AclCondition.never(), counted));
     }
 
     /** A number is larger if it has more digits, or a larger digit at the first place where the two differ. */

@@ -19,8 +19,8 @@ sealed interface FetchedSample {
     /** A part of the request as the client sent it, converted to lower case if {@code folded}. */
     record Part(Subject subject, String name, boolean folded) implements FetchedSample {}
 
-    /** The number of occurrences of a header. */
-    record Count(String header) implements FetchedSample {}
+    /** The number of a header's lines, or of the values between their commas. */
+    record Count(String header, boolean countsLines) implements FetchedSample {}
 
     /** The number in {@code Content-Length}. */
     record Length() implements FetchedSample {}

@@ -1,6 +1,7 @@
 package io.headgate.importer.haproxy;
 
 import io.headgate.importer.header.HeaderEdit;
+import io.headgate.importer.header.HeaderText;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
@@ -50,6 +51,15 @@ record HeaderActions(ProxyRule rule, SampleExpressions samples) {
             action.entry().differs("The name is sent without its colon.");
             name = name.substring(0, name.length() - 1);
         }
+        if (!HeaderText.isName(name)
+                && !(action.is("del-header") && action.words().size() > 2)) {
+            action.entry().unsupported(HeaderText.ADVICE);
+            return Optional.empty();
+        }
+        if (rule.isForResponse() && name.equals("host")) {
+            action.entry().unsupported("Headgate does not edit Host in a response.");
+            return Optional.empty();
+        }
         if (HOP_BY_HOP.matcher(name).matches()) {
             action.entry().differs("Headgate manages connections and framing itself, and ignores the rule.");
             return Optional.empty();
@@ -94,8 +104,8 @@ record HeaderActions(ProxyRule rule, SampleExpressions samples) {
     private Optional<RuleEffect> assignment(String name, String format) {
         Optional<ValueTemplate> value = samples.headerValue(format.strip());
         boolean adds = rule.action().is("add-header");
-        if (value.isPresent() && !value.get().toString().matches("[\\t -~]*")) {
-            rule.line().entry().unsupported("Headgate accepts only printable ASCII in header values.");
+        if (value.isPresent() && !HeaderText.isValue(value.get())) {
+            rule.line().entry().unsupported(HeaderText.ADVICE);
             value = Optional.empty();
         }
         if (value.isEmpty()) {

@@ -11,6 +11,13 @@ final class LegacyRules {
     /** The name of the rule set for responses. */
     static final String RESPONSE = "legacy-response";
 
+    /** The last word of a {@code replace-uri} that stands for {@code reqirep}. */
+    static final String IGNORE_CASE = "-i";
+
+    private static final Pattern REQUEST_FILTER = Pattern.compile("reqi?(rep|del)");
+    private static final Pattern REQUEST_ADDITION = Pattern.compile("reqadd");
+    private static final Pattern RESPONSE_FILTER = Pattern.compile("rspi?del");
+    private static final Pattern RESPONSE_ADDITION = Pattern.compile("rspadd");
     private static final Pattern HEADER = Pattern.compile("([\\w-]+): *(.*)");
     private static final Pattern WHOLE_HEADER = Pattern.compile("\\^([\\w-]+): ?(\\.\\*\\$?)?");
 
@@ -18,29 +25,40 @@ final class LegacyRules {
     private static final Pattern REQUEST_LINE =
             Pattern.compile("\\^\\(\\[\\^(?: :?|: )][*+]\\) (/[^ ]*\\(\\.\\*\\))\\$?");
 
+    /** Matches an expression whose first group is the method with the slash that starts the path. */
+    private static final Pattern METHOD_AND_SLASH = Pattern.compile("(\\^\\(\\[\\^(?: :?|: )][*+]) /\\)(.*)");
+
+    /** Matches an expression for any line: a group for its start, plain text, and a group for the rest. */
+    private static final Pattern ANYWHERE =
+            Pattern.compile("\\^\\((?:\\[\\^ ])?\\.\\*\\)(/?\\w[\\w/-]*(?:\\[/]\\?|(?<=/)\\?)?\\(\\.\\*\\))\\$?");
+
+    private static final Pattern BETWEEN_GROUPS = Pattern.compile("\\\\1[\\w/.-]*\\\\2");
+
     private static final Pattern NEW_REQUEST_LINE = Pattern.compile("\\\\1 (/(?:[^\\\\ %]|\\\\[2-9])*)");
 
     private LegacyRules() {}
 
     /** Returns a section's rules for requests, which run after those of {@code http-request}. */
     static List<ProxyRule> ofRequest(HaproxySection section) {
-        return rules(section, "legacy-request", "reqrep", "reqdel", "reqidel", "reqadd");
+        return rules(section, "legacy-request", REQUEST_FILTER, REQUEST_ADDITION);
     }
 
     static List<ProxyRule> ofResponse(HaproxySection section) {
-        return rules(section, RESPONSE, "rspdel", "rspidel", "rspadd");
+        return rules(section, RESPONSE, RESPONSE_FILTER, RESPONSE_ADDITION);
     }
 
-    private static List<ProxyRule> rules(HaproxySection section, String ruleSet, String... keywords) {
+    /** Returns the rules for each expression of keywords in turn, in the order of the source. */
+    private static List<ProxyRule> rules(HaproxySection section, String ruleSet, Pattern... keywords) {
         return Stream.of(keywords)
-                .flatMap(keyword -> section.all(keyword).stream())
+                .flatMap(keyword -> section.directives().stream()
+                        .filter(line -> keyword.matcher(line.word(0)).matches()))
                 .flatMap(line -> action(line).stream()
                         .map(action -> new ProxyRule(
                                 section,
                                 line,
                                 ruleSet,
                                 new HaproxyDirective(action, line.entry()),
-                                line.wordsFrom(line.is("reqrep") ? 3 : 2))))
+                                line.wordsFrom(line.word(0).endsWith("rep") ? 3 : 2))))
                 .toList();
     }
 
@@ -53,13 +71,25 @@ final class LegacyRules {
                                 "add-header", header.group(1), header.group(2).replace("%", "%%")));
             case "reqdel", "reqidel", "rspdel", "rspidel" ->
                 match(WHOLE_HEADER, line.word(1)).map(header -> List.of("del-header", header.group(1)));
-            case "reqrep" ->
-                match(REQUEST_LINE, line.word(1))
-                        .flatMap(search -> match(NEW_REQUEST_LINE, line.word(2))
-                                .map(result -> List.of(
-                                        "replace-uri", "^" + search.group(1), withoutMethodGroup(result.group(1)))));
+            case "reqrep", "reqirep" -> rewrite(line);
             default -> Optional.empty();
         };
+    }
+
+    private static Optional<List<String>> rewrite(HaproxyDirective line) {
+        String flag = line.is("reqirep") ? IGNORE_CASE : "";
+        Matcher anywhere = ANYWHERE.matcher(line.word(1));
+        if (anywhere.matches() && BETWEEN_GROUPS.matcher(line.word(2)).matches()) {
+            line.entry().differs("Only the path is rewritten. HAProxy also replaces a match in the query or a header.");
+            return Optional.of(List.of("replace-uri", "^(.*)" + anywhere.group(1), line.word(2), flag));
+        }
+        Matcher slash = METHOD_AND_SLASH.matcher(line.word(1));
+        boolean hasSlash = slash.matches();
+        String replacement = hasSlash ? line.word(2).replaceFirst("^\\\\1", "$0 /") : line.word(2);
+        return match(REQUEST_LINE, hasSlash ? slash.group(1) + ") /" + slash.group(2) : line.word(1))
+                .flatMap(search -> match(NEW_REQUEST_LINE, replacement)
+                        .map(result -> List.of(
+                                "replace-uri", "^" + search.group(1), withoutMethodGroup(result.group(1)), flag)));
     }
 
     private static String withoutMethodGroup(String replacement) {

@@ -1,9 +1,11 @@
 package io.headgate.importer.haproxy;
 
 import io.headgate.importer.haproxy.KeywordOptions.Option;
+import io.headgate.importer.header.HeaderText;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.UniqueNames;
 import io.headgate.importer.output.ValueTemplate;
+import io.headgate.importer.source.Ledger;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -88,8 +90,9 @@ final class LocalReplies {
                     status = action.number(value);
                     respond.put("status", status);
                 }
-                case "content-type" -> respond.put("content-type", value);
-                case "hdr" -> samples.format(action.word(++i)).ifPresent(text -> addHeader(reply, value, text));
+                case "content-type" -> setType(reply, value, action.entry());
+                case "hdr" ->
+                    samples.format(action.word(++i)).ifPresent(text -> addHeader(reply, value, text, action.entry()));
                 case "errorfile" -> {
                     return rawResponse(action, value).orElse(reply);
                 }
@@ -101,9 +104,19 @@ final class LocalReplies {
                 : reply;
     }
 
-    private static void addHeader(Reply reply, String name, ValueTemplate value) {
+    private static void setType(Reply reply, String type, Ledger.Entry entry) {
+        if (HeaderText.isMediaType(type)) {
+            reply.action().map("respond").put("content-type", type);
+        } else {
+            entry.unsupported("The content type must be a media type such as text/plain.");
+        }
+    }
+
+    private static void addHeader(Reply reply, String name, ValueTemplate value, Ledger.Entry entry) {
         String header = name.toLowerCase(Locale.ROOT);
-        if (!HeaderActions.HOP_BY_HOP.matcher(header).matches()) {
+        if (!HeaderText.isName(header) || !HeaderText.isValue(value)) {
+            entry.unsupported(HeaderText.ADVICE);
+        } else if (!HeaderActions.HOP_BY_HOP.matcher(header).matches()) {
             reply.headers()
                     .merge(header, value, (first, next) -> first.plus(", ").plus(next));
         }
@@ -162,7 +175,9 @@ final class LocalReplies {
         Optional<Reply> page = switch (line.word(0)) {
             case "errorfile" -> rawResponse(line, line.word(2));
             case "http-error" -> Optional.of(parse(branch, line, status));
-            default -> Optional.of(redirect(line.is("errorloc303") ? 303 : 302, ValueTemplate.literal(line.word(2))));
+            default ->
+                Optional.of(redirect(
+                        line.is("errorloc303") ? 303 : 302, ValueTemplate.literal(line.word(2)), line.entry()));
         };
         page.ifPresent(reply -> {
             line.entry().translated();
@@ -186,13 +201,13 @@ final class LocalReplies {
             return Optional.empty();
         }
         Reply reply = Reply.of(Integer.parseInt(statusLine.group(1)));
-        OutputMap respond = reply.action().map("respond").put("body", body);
+        reply.action().map("respond").put("body", body);
         for (String header : head.subList(1, head.size())) {
             String[] field = header.split(":", 2);
             if (field.length == 2 && field[0].equalsIgnoreCase("content-type")) {
-                respond.put("content-type", field[1].strip());
+                setType(reply, field[1].strip(), line.entry());
             } else if (field.length == 2) {
-                addHeader(reply, field[0], ValueTemplate.literal(field[1].strip()));
+                addHeader(reply, field[0], ValueTemplate.literal(field[1].strip()), line.entry());
             }
         }
         return Optional.of(reply);
@@ -227,25 +242,34 @@ final class LocalReplies {
     void redirect(RequestBranch branch, HaproxyDirective action) {
         var options = KeywordOptions.of(action, 1, Pattern.compile("location|prefix|scheme|code|(set|clear)-cookie"));
         options.account(Pattern.compile("location|prefix|scheme|code|(set|clear)-cookie|drop-query|append-slash"));
-        Optional<ValueTemplate> location = location(options, new SampleExpressions(file, branch, action));
+        var samples = new SampleExpressions(file, branch, action);
+        // HAProxy sends the location as it is, so a line break in it starts another header.
+        List<String> lines = List.of(options.value("location").split("\r?\n", -1));
+        Optional<ValueTemplate> location =
+                options.has("location") ? samples.format(lines.getFirst()) : prefixedLocation(options, samples);
         if (location.isEmpty()) {
             branch.deny(action.entry(), "Headgate has no variables for the target of this redirect.");
             return;
         }
-        Reply reply = redirect(options.get("code").map(Option::number).orElse(302), location.get());
-        options.get("set-cookie").ifPresent(cookie -> addCookie(reply, cookie.value() + "; path=/;"));
-        options.get("clear-cookie").ifPresent(cookie -> addCookie(reply, cookie.value() + "; path=/; Max-Age=0;"));
+        Reply reply = redirect(options.get("code").map(Option::number).orElse(302), location.get(), action.entry());
+        for (String line : lines.subList(1, lines.size())) {
+            String[] field = line.split(":", 2);
+            if (field.length == 2 && !field[0].matches("(?i)location|content-type")) {
+                samples.format(field[1].strip()).ifPresent(value -> addHeader(reply, field[0], value, action.entry()));
+            } else {
+                action.entry().unsupported("Only further headers may follow a line break in the location.");
+            }
+        }
+        options.get("set-cookie").ifPresent(cookie -> addCookie(reply, cookie, "; path=/;"));
+        options.get("clear-cookie").ifPresent(cookie -> addCookie(reply, cookie, "; path=/; Max-Age=0;"));
         send(branch, "redirect", reply);
     }
 
-    private static void addCookie(Reply reply, String cookie) {
-        addHeader(reply, "set-cookie", ValueTemplate.literal(cookie));
+    private static void addCookie(Reply reply, Option cookie, String attributes) {
+        addHeader(reply, "set-cookie", ValueTemplate.literal(cookie.value() + attributes), cookie.entry());
     }
 
-    private static Optional<ValueTemplate> location(KeywordOptions options, SampleExpressions samples) {
-        if (options.has("location")) {
-            return samples.format(options.value("location"));
-        }
+    private static Optional<ValueTemplate> prefixedLocation(KeywordOptions options, SampleExpressions samples) {
         String start = options.has("scheme")
                 ? options.value("scheme") + "://%[req.hdr(host)]"
                 : options.value("prefix").replaceFirst("^/$", "");
@@ -258,8 +282,10 @@ final class LocalReplies {
         return samples.format(start + (options.has("drop-query") ? "%[path]" : "%[pathq]"));
     }
 
-    private static Reply redirect(int status, ValueTemplate location) {
-        boolean isUrl = location.toString().matches("(https?://|/(?!/)|\\$\\{(uri|path|map\\.[\\w-]+)}).*");
+    private static Reply redirect(int status, ValueTemplate target, Ledger.Entry entry) {
+        ValueTemplate location = HeaderText.location(target, entry);
+        boolean isUrl = !HeaderText.needsPlainHeader(location)
+                && location.toString().matches("(https?://|/(?!/)|\\$\\{(uri|path|map\\.[\\w-]+)}).*");
         Reply reply = isUrl
                 ? new Reply(
                         OutputMap.of("redirect", OutputMap.of("status", status).put("location", location)),

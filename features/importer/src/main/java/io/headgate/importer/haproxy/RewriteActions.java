@@ -22,7 +22,8 @@ record RewriteActions(HaproxyDirective action, SampleExpressions samples) {
     Optional<RuleEffect> effect() {
         Matcher substitution = SUBSTITUTION.matcher(action.word(1));
         if (action.word(0).startsWith("replace-")) {
-            return replace(action.word(1), action.word(2), /* ignoreCase= */ false);
+            return replace(
+                    action.word(1), action.word(2), action.words().getLast().equals(LegacyRules.IGNORE_CASE));
         }
         if (substitution.matches() && !action.is("set-query")) {
             return substitute(substitution);

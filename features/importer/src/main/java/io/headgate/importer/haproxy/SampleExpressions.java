@@ -347,7 +347,7 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
         Optional<FetchedSample> edited = branch.requestHeaders().edited(name);
         if (fetch.endsWith("_cnt")) {
             return edited.map(value -> FetchedSample.constant(value instanceof FetchedSample.Absent ? 0 : 1))
-                    .orElse(new FetchedSample.Count(name));
+                    .orElse(new FetchedSample.Count(name, fetch.equals("fhdr_cnt")));
         }
         if (edited.flatMap(FetchedSample::template)
                 .filter(value -> value.uses(USER))

@@ -74,6 +74,7 @@ final class CaddyImporterTest {
                 "@others {; not header X-Key {$UNSET}; }; abort @others",
                 "request_header -X-Staff; @others not header X-Staff 1; abort @others",
                 "request_header -*-Internal",
+                "request_header -X-In-*; @others not header X-In-Staff 1; abort @others",
                 "@blocked expression {header.A} != {header.B}; respond @blocked 403",
                 "@blocked expression {path}.size() > 9; abort @blocked",
                 "@blocked vars {time.now} x; handle @blocked {; abort; }",
@@ -134,6 +135,30 @@ final class CaddyImporterTest {
         Imported imported = site("root /srv; forward_auth auth:1 {; uri /; copy_headers Role; }; php_fastcgi php:9000");
 
         assertThat(imported.output()).contains("role: { template: ${auth.claim.role} }");
+    }
+
+    @Test
+    void aPlaceholderForACopiedHeaderHasTheServicesValue() throws IOException {
+        Imported imported = site("forward_auth auth:1 {; uri /; copy_headers Role>X-Role; };"
+                + " reverse_proxy app:3000 {; header_up X-Group {header.X-Role}; }");
+
+        assertThat(imported.reported(Verdict.UNSUPPORTED)).isEmpty();
+        assertThat(imported.output()).contains("x-group: { template: ${auth.claim.role} }");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "header_up B \u00e4",
+                "header_down B a \u00e4",
+                "header_up B {header.Added}",
+                "header_up B {header.X-In-A}"
+            })
+    void aHeaderValueThatHeadgateCannotSendIsReported(String line) throws IOException {
+        Imported imported = site("route {; request_header Added a; request_header +Added b; request_header X-In-A a;"
+                + " request_header -X-In-*; reverse_proxy a:1 {; " + line + "; }; }");
+
+        assertThat(imported.reported(Verdict.UNSUPPORTED)).hasSize(1);
     }
 
     @Test
@@ -272,6 +297,12 @@ final class CaddyImporterTest {
                 "rewrite /a /b; reverse_proxy /b app:1 | rewrite: { path: /b }",
                 "file_server | regex: (?is)/caddyfile",
                 "root /a; file_server browse | listing: true",
+                "request_header A b{method}; reverse_proxy a:1 {; header_up C {header.a}d; } | c: { template: b${method}d }",
+                "redir * \"/a b\" | location: /a%20b",
+                "redir https://a.test{path}?b={header.B} | redirect: { status: 302,",
+                "redir https://{header.A}{uri} | respond: { status: 302 }",
+                "rewrite * \"/a b\"; reverse_proxy a:1 | path: /a%20b",
+                "header Content-Type text; respond a | set: { content-type: text }",
                 "metrics /metrics | stats: prometheus",
                 "reverse_proxy a:1 {; request_buffers 1MB; } | buffer: { request: true }",
                 "reverse_proxy {; dynamic srv _http._tcp.a.test; } | endpoints: [{ srv: _http._tcp.a.test }]",

@@ -277,6 +277,13 @@ final class HaproxyImporterTest {
         assertThat(imported.output()).contains("trusted-proxies: [\"127.0.0.0/8\", \"::1/128\"]");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"fhdr_cnt(a) eq 1", "hdr_cnt(a) gt 2", "hdr_cnt(cookie) gt 1"})
+    void aRestrictionWithACountThatHeadgateLacksIsDenied(String test) throws IOException {
+        assertThat(listen("http-request deny if { " + test + " }").reported(Verdict.DENIED))
+                .hasSize(1);
+    }
+
     @Test
     void aHeaderThatCannotBeSetIsNotTakenFromTheClient() throws IOException {
         Imported imported = listen("http-request set-header X-User %[http_auth_user]");
@@ -542,6 +549,14 @@ final class HaproxyImporterTest {
             reqadd X-Scheme:\\ https                              | add: { x-scheme: https }
             rspidel ^Server:.*                                   | response: { remove: [server] }
             reqrep ^([^\\ :]*)\\ /cam/(.*) \\1\\ /v/\\2              | rewrite: { path: { template: "/v/${1}" } }
+            reqirep ^([^\\ ]*\\ /)cam/(.*) \\1v/\\2 if METH_GET     | rewrite: { path: { template: "/v/${1}" } }
+            reqirep ^([^\\ ].*)cam/a[/]?(.*) \\1\\2 if METH_GET     | rewrite: { path: { template: "${1}${2}" } }
+            reqirep ^([^\\ ]*)\\ /cam/(.*) \\1\\ /\\2                | (?i
+            redirect location "/a\\r\\nX-A: b" if METH_PUT         | no-cache, x-a: b }
+            redirect location https://%[hdr(a)]/b if METH_PUT    | location: { template: "https://${header.a}/b" }
+            redirect location /<a> if METH_PUT                   | respond: { status: 302 }
+            redirect location "/a b/\u00e4" if METH_PUT           | /a%20b/%C3%A4
+            http-request deny unless { hdr_cnt(a) eq 1 }         | template: "${header.a}", regex: ".*,.*"
             bind :::80 v6only                                    | listeners: { app-80: { bind: ":80" } }
             bind :::80 v4v6                                      | listeners: { app-80: { bind: ":80" } }
             """)
@@ -564,6 +579,12 @@ final class HaproxyImporterTest {
                 "http-response set-header X-A b if { res.body c }",
                 "use_backend app if { nbsrv(app) lt 1 }",
                 "errorfile 503 /missing.http",
+                "redirect location /a\\r\\n\\r\\nbody if METH_PUT",
+                "redirect location /a set-cookie a=\\x01 if METH_PUT",
+                "http-request return hdr X-A \\x01 if METH_PUT",
+                "http-request return content-type a\\nb string c if METH_PUT",
+                "http-response set-header X(A) b",
+                "http-response set-header Host a",
                 "no-such-keyword"
             })
     void whatHeadgateLacksIsReported(String line) throws IOException {

@@ -78,13 +78,13 @@ final class ChainState {
 
     void changeRequestHeader(HeaderEdit change) {
         requestHeaders.add(change);
-        request.headerChanged(change.name());
+        request.headerChanged(change);
     }
 
     /** Records that {@code forward_auth} replaces a request header, whatever was done to it before. */
     void copyHeader(String name, String source) {
         requestHeaders.removeIf(change -> change.name().equals(name));
-        request.headerChanged(name);
+        request.headerChanged(fromClaim(name, source));
         copiedHeaders.put(name, source);
     }
 
@@ -94,8 +94,11 @@ final class ChainState {
 
     /** Sets the copied headers from the user's claims, which unlike them outlast an internal redirect. */
     void repeatCopiedHeaders() {
-        copiedHeaders.forEach((name, source) ->
-                requestHeaders.add(HeaderEdit.set(name, ValueTemplate.variable("auth.claim." + source))));
+        copiedHeaders.forEach((name, source) -> requestHeaders.add(fromClaim(name, source)));
+    }
+
+    private static HeaderEdit fromClaim(String name, String source) {
+        return HeaderEdit.set(name, ValueTemplate.variable("auth.claim." + source));
     }
 
     /** Applies the directive {@code header}, to all requests or to those that meet a matcher. */

@@ -5,6 +5,7 @@ import io.headgate.importer.caddy.request.CaddyPlaceholders;
 import io.headgate.importer.caddy.request.NoEquivalentException;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
 import io.headgate.importer.header.HeaderEdit;
+import io.headgate.importer.header.HeaderText;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
 import io.headgate.importer.tls.ClientAuthSettings;
@@ -64,6 +65,9 @@ final class HeaderLines {
             String text = line.args().isEmpty() ? "" : line.arg(0);
             ValueTemplate value = placeholders.headerValue(
                     placeholders.escapeUndefined(text.replace('\n', ' ').strip()));
+            if (!HeaderText.isValue(value)) {
+                throw new NoEquivalentException(HeaderText.ADVICE);
+            }
             if (text.contains("{port}") || text.contains("{http.request.port}")) {
                 line.entry().differs("The port is the listener's, or empty for 80 and 443. Caddy reads it from Host.");
             }
@@ -97,8 +101,11 @@ final class HeaderLines {
         String java = regex.regex().replaceFirst("^(?:\\(\\?s\\))?\\(\\?:(.*)\\)$", "$1");
         // Unlike Go, Java also finds the empty text behind a match that has reached the end.
         boolean isRepeated = "".matches(regex.regex()) && search.matches(".*\\.\\*\\)*\\$?") && !search.startsWith("^");
-        return HeaderEdit.replace(
-                name, isRepeated ? "^(?:" + java + ")" : java, placeholders.replacement(line.arg(1), regex));
+        ValueTemplate with = placeholders.replacement(line.arg(1), regex);
+        if (!HeaderText.isValue(with)) {
+            throw new NoEquivalentException(HeaderText.ADVICE);
+        }
+        return HeaderEdit.replace(name, isRepeated ? "^(?:" + java + ")" : java, with);
     }
 
     /** Whether the line removes or replaces headers, which may be there to keep a client from supplying them. */

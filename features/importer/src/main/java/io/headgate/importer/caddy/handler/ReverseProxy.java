@@ -5,6 +5,7 @@ import io.headgate.importer.caddy.request.NoEquivalentException;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
 import io.headgate.importer.caddy.syntax.CaddyValues;
 import io.headgate.importer.header.HeaderEdit;
+import io.headgate.importer.header.HeaderText;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.Units;
@@ -23,7 +24,8 @@ final class ReverseProxy {
         try {
             OutputMap route = forward(directive, state, context, /* isFastCgi= */ false);
             if (!state.request().path().equals(CaddyRequest.PATH)) {
-                route.map("rewrite").put("path", state.request().path());
+                route.map("rewrite")
+                        .put("path", HeaderText.percentEncoded(state.request().path()));
             }
             return ChainOutcome.of(route);
         } catch (NoEquivalentException e) {

@@ -3,6 +3,7 @@ package io.headgate.importer.caddy.handler;
 import io.headgate.importer.caddy.request.NoEquivalentException;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
 import io.headgate.importer.caddy.syntax.CaddyValues;
+import io.headgate.importer.header.HeaderText;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;
 import java.util.List;
@@ -62,7 +63,7 @@ final class StaticResponses {
         }
         OutputMap respond = OutputMap.of("status", status).put("body", text);
         OutputMap set = route.map("headers").map("response").map("set");
-        if (set.get("content-type") instanceof String type) {
+        if (set.get("content-type") instanceof String type && HeaderText.isMediaType(type)) {
             respond.put("content-type", type);
             set.remove("content-type");
         } else if (text.toString().matches("(?s)\\s*(\\{\\s*(\".*)?}|\\[\\s*([\"{\\[\\d].*)?])\\s*")) {
@@ -84,8 +85,9 @@ final class StaticResponses {
             }
         };
         try {
-            ValueTemplate location = state.placeholders().template(directive.arg(0));
-            if (!location.toString().matches("(?s)(https?://|/|\\$\\{).*")) {
+            ValueTemplate location =
+                    HeaderText.location(state.placeholders().template(directive.arg(0)), directive.entry());
+            if (HeaderText.needsPlainHeader(location) || !location.toString().matches("(?s)(https?://|/|\\$\\{).*")) {
                 OutputMap route = empty(state.route(directive), status);
                 route.map("headers").map("response").map("set").put("location", location);
                 return route;

@@ -26,7 +26,8 @@ import java.util.regex.Pattern;
 public final class CaddyPlaceholders {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\\\([{}])|\\{([?%]?[A-Za-z][\\w.?-]*)}");
 
-    private static final Pattern USER = Pattern.compile("(?<!\\\\)\\{http\\.auth\\.user\\.id}");
+    private static final Pattern USER_OR_HEADER =
+            Pattern.compile("(?<!\\\\)\\{(?:http\\.auth\\.user\\.id|(?:http\\.request\\.)?header\\.([\\w.-]+))}");
 
     /** A dollar sign or a reference to a group, in a replacement of Go's package regexp. */
     private static final Pattern GROUP = Pattern.compile("\\$(?:\\$|(\\w+)|\\{(\\w+)})");
@@ -97,16 +98,24 @@ public final class CaddyPlaceholders {
         return request.rewrittenPath().resolve(unresolved(text), request.facts());
     }
 
-    /** Returns the template for the value of a header, which unlike a condition or a path may name the user. */
+    /**
+     * Returns the template for the value of a header, which unlike a condition or a path may name the user, and headers
+     * that earlier directives have set.
+     */
     public ValueTemplate headerValue(String text) {
-        if (!request.hasUser()) {
-            return template(text);
+        ValueTemplate result = ValueTemplate.EMPTY;
+        int end = 0;
+        for (MatchResult found : USER_OR_HEADER.matcher(text).results().toList()) {
+            Optional<ValueTemplate> value = found.group(1) == null
+                    ? Optional.of(ValueTemplate.variable("auth.user")).filter(_ -> request.hasUser())
+                    : request.valueSetFor(found.group(1));
+            if (value.isPresent()) {
+                result = result.plus(template(text.substring(end, found.start())))
+                        .plus(value.get());
+                end = found.end();
+            }
         }
-        return Arrays.stream(USER.split(text, -1))
-                .map(this::template)
-                .reduce((before, after) ->
-                        before.plus(ValueTemplate.variable("auth.user")).plus(after))
-                .orElseThrow();
+        return result.plus(template(text.substring(end)));
     }
 
     /**

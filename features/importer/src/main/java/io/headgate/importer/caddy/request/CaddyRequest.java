@@ -1,6 +1,7 @@
 package io.headgate.importer.caddy.request;
 
 import io.headgate.importer.caddy.syntax.CaddyDirective;
+import io.headgate.importer.header.HeaderEdit;
 import io.headgate.importer.match.KnownText;
 import io.headgate.importer.match.SearchRegex;
 import io.headgate.importer.output.ValueTemplate;
@@ -61,6 +62,8 @@ public final class CaddyRequest {
     private final Map<String, MapDirective> maps = new HashMap<>();
     private final Map<FileMatcher, Boolean> files = new HashMap<>();
     private final Set<String> changedHeaders = new HashSet<>();
+    private final Set<String> removedPrefixes = new HashSet<>();
+    private final Map<String, ValueTemplate> setHeaders = new HashMap<>();
     private RewrittenPath path = RewrittenPath.ORIGINAL;
     private ValueTemplate query = QUERY;
     private @Nullable ValueTemplate matchedFile;
@@ -83,6 +86,8 @@ public final class CaddyRequest {
         copy.maps.putAll(maps);
         copy.files.putAll(files);
         copy.changedHeaders.addAll(changedHeaders);
+        copy.removedPrefixes.addAll(removedPrefixes);
+        copy.setHeaders.putAll(setHeaders);
         copy.path = path;
         copy.query = query;
         copy.matchedFile = matchedFile;
@@ -97,6 +102,7 @@ public final class CaddyRequest {
         failed.variables.putAll(variables);
         failed.maps.putAll(maps);
         failed.changedHeaders.addAll(changedHeaders);
+        failed.removedPrefixes.addAll(removedPrefixes);
         failed.errorStatus = status;
         return failed;
     }
@@ -133,9 +139,19 @@ public final class CaddyRequest {
         return regexMatches;
     }
 
-    /** Records that a directive has changed a request header, whose name is in lower case. */
-    public void headerChanged(String name) {
-        changedHeaders.add(name);
+    /** Records that a directive has changed a request header. */
+    public void headerChanged(HeaderEdit edit) {
+        (edit.kind() == HeaderEdit.Kind.REMOVE_PREFIX ? removedPrefixes : changedHeaders).add(edit.name());
+        setHeaders.keySet().removeIf(edit::covers);
+        // Caddy keeps Host apart from the other headers.
+        if (edit.kind() == HeaderEdit.Kind.SET && !edit.name().equals("host")) {
+            setHeaders.put(edit.name(), edit.value());
+        }
+    }
+
+    /** Returns the value of a request header, if the last directive that changed it has set it as a whole. */
+    Optional<ValueTemplate> valueSetFor(String name) {
+        return Optional.ofNullable(setHeaders.get(name.toLowerCase(Locale.ROOT)));
     }
 
     /**
@@ -145,7 +161,7 @@ public final class CaddyRequest {
      */
     String unchangedHeader(String name) {
         String lowerCase = name.toLowerCase(Locale.ROOT);
-        if (changedHeaders.contains(lowerCase)) {
+        if (changedHeaders.contains(lowerCase) || removedPrefixes.stream().anyMatch(lowerCase::startsWith)) {
             throw new NoEquivalentException("Headgate would read " + name + " before a directive changes it.");
         }
         return lowerCase;
