@@ -267,6 +267,8 @@ public final class Autoscaler implements AutoCloseable {
 
     /** It is in force, all of it. */
     public void adopt(Configuration now) {
+        // The change can no longer be undone, and the old configuration may have large maps.
+        before = null;
         List<ScalingPlan> next = pools.plans(now);
         if (plans.isEmpty()) {
             readNanos = System.nanoTime();

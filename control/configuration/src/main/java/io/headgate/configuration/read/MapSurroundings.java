@@ -1,8 +1,14 @@
 package io.headgate.configuration.read;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.headgate.configuration.template.MapScope;
+import io.headgate.configuration.yaml.ConfigProblem.Kind;
+import io.headgate.configuration.yaml.TextFile;
 import io.headgate.configuration.yaml.YamlValue;
 import io.headgate.http.TextRegex;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -14,8 +20,23 @@ record MapSurroundings(ReferencedFiles files) implements MapScope {
         if (path == null || !files.exposure().allowsContent(path, value)) {
             return null;
         }
-        String text = files.isElsewhere(path, value) ? "" : files.mapText(path, value);
-        return text == null ? null : new MapText(path, text);
+        byte[] bytes = files.isElsewhere(path, value)
+                ? new byte[0]
+                : ReferencedFiles.bytes(path, value, ReferencedFiles.MAX_MAP_BYTES, "a map file");
+        try {
+            return bytes == null ? null : new MapText(path, content(bytes));
+        } catch (TextFile.Undecodable e) {
+            return value.error(Kind.FILE, path + ", " + e.getMessage());
+        }
+    }
+
+    /** Converts UTF-16 to UTF-8. Other files keep their bytes, as in nginx, and are not copied. */
+    private static ByteBuffer content(byte[] bytes) throws TextFile.Undecodable {
+        String start = new String(bytes, 0, Math.min(3, bytes.length), ISO_8859_1);
+        if (start.startsWith("\u00ff\u00fe") || start.startsWith("\u00fe\u00ff")) {
+            return ByteBuffer.wrap(TextFile.decode(bytes).getBytes(UTF_8));
+        }
+        return ByteBuffer.wrap(bytes).position(start.equals("\u00ef\u00bb\u00bf") ? 3 : 0);
     }
 
     @Override

@@ -117,7 +117,7 @@ public record ReferencedFiles(
     }
 
     /** A million networks. */
-    private static final long MAX_MAP_BYTES = 64 << 20;
+    static final long MAX_MAP_BYTES = 64 << 20;
 
     private static final TextRule ARGUMENT = new TextRule(Pattern.compile("[^\\x00]*"), 4_096, "text");
 

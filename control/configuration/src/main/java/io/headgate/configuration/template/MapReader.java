@@ -33,7 +33,11 @@ final class MapReader {
         YamlValue file = section.find("file");
         MapScope.MapText text = file == null ? null : scope.file(file);
         if (file != null && text != null) {
-            MapFile.read(text.text(), map, problem -> file.error(Kind.FILE, text.path() + ", " + problem));
+            MapFile.read(
+                    text.bytes(),
+                    map,
+                    problem -> file.error(Kind.FILE, text.path() + ", " + problem),
+                    warning -> file.warning(Kind.VALUE, text.path() + ", " + warning));
         }
         section.list("patterns", value -> value.object(pattern -> pattern(pattern, map, scope)));
         Template fallback = section.read("default", MapReader::value);

@@ -2,13 +2,14 @@ package io.headgate.configuration.template;
 
 import io.headgate.configuration.yaml.YamlValue;
 import io.headgate.http.TextRegex;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** The surroundings of the maps in a configuration. A method that returns null has reported a problem. */
 public interface MapScope {
-    /** The content of a map file; empty if the file is on the nodes only. */
-    record MapText(Path path, String text) {}
+    /** The bytes of a map file; none if the file is on the nodes only. */
+    record MapText(Path path, ByteBuffer bytes) {}
 
     /** Reads the name of a map file, and the file. It is watched for changes. */
     @Nullable

@@ -1,5 +1,6 @@
 package io.headgate.configuration.template;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -114,11 +115,43 @@ final class MapReaderTest {
         assertThat(route(read(document, "maps"), "/a")).isEqualTo("listed");
     }
 
+    private static List<String> warnings(ConfigResult result) {
+        return ((ConfigResult.Valid) result)
+                .warnings().stream().map(Object::toString).toList();
+    }
+
+    @Test
+    void aDuplicateKeyIsAWarningAndTheFirstCounts() throws Exception {
+        Files.writeString(write(""), "\uFEFF/a yes;\r\n/a no;\r\n/a yes;\r\n/b yes;");
+
+        ConfigResult result = read(parse(WITH_FILE), "maps");
+
+        assertThat(route(result, "/a")).isEqualTo("listed");
+        assertThat(route(result, "/b")).isEqualTo("listed");
+        assertThat(warnings(result)).singleElement().asString().contains("line 2 and 1 more: the entry matches");
+    }
+
+    @Test
+    void networksAreReadAsInNginxsGeo() throws Exception {
+        String others =
+                IntStream.range(0, 40).mapToObj(i -> "10.0.0." + i + " no;\n").reduce("", String::concat);
+        Files.writeString(write(""), "# Jürgen\n127.0.0.9/8 no;\n127.0.0.0/8 yes;\n" + others, ISO_8859_1);
+
+        ConfigResult result =
+                read(parse(WITH_FILE.replace("\"${decoded-path}\"", "\"${client}\", match: network")), "maps");
+
+        assertThat(route(result, "/")).isEqualTo("listed");
+        assertThat(warnings(result))
+                .hasSize(2)
+                .anyMatch(warning -> warning.contains("line 2: the bits"))
+                .anyMatch(warning -> warning.contains("line 3: the entry matches"));
+    }
+
     @Test
     void errorsNameTheLineAndQuoteNothing() throws Exception {
         Path file = write("""
                 hunter2 a
-                hunter2 b
+                hunter2 b c
                 hunter2
                 "hunter2 a
                 ~hunter2 a;

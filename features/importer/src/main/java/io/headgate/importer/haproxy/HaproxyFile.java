@@ -85,15 +85,16 @@ record HaproxyFile(
         return copy;
     }
 
-    /** Returns the lines of a list of patterns or of a map, without comments and empty lines. */
+    /** Returns the lines of a list of patterns or of a map, without comments and empty lines, and reports the copy. */
     Optional<List<String>> lines(String name, HaproxyDirective from) {
-        return find(name, from)
-                .map(file -> lists.computeIfAbsent(
-                        file,
-                        _ -> files.include(file, from.entry().at(), 1)
-                                .lines()
-                                .map(String::strip)
-                                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
-                                .toList()));
+        Optional<Path> found = find(name, from);
+        found.ifPresent(file -> from.entry().differs(SourceFiles.copied(file)));
+        return found.map(file -> lists.computeIfAbsent(
+                file,
+                _ -> files.include(file, from.entry().at(), 1)
+                        .lines()
+                        .map(String::strip)
+                        .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                        .toList()));
     }
 }

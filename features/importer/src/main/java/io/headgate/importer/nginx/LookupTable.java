@@ -8,6 +8,8 @@ import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.OutputTable;
 import io.headgate.importer.output.OutputTable.Match;
 import io.headgate.importer.output.ValueTemplate;
+import io.headgate.importer.source.Ledger;
+import io.headgate.importer.source.SourceFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -41,8 +43,13 @@ final class LookupTable {
         }
     }
 
-    /** An included file, which stays the place for its rows as long as none of their values changes. */
-    record TableFile(Path path, Map<String, ValueTemplate> rows) {}
+    /**
+     * An included file that the output names. It may get any rows after the import.
+     *
+     * @param keys those that it has now
+     * @param block where a difference is reported
+     */
+    record TableFile(Path path, Set<String> keys, Ledger.Entry block) {}
 
     private final @Nullable TableFile file;
     private final Match match;
@@ -103,7 +110,20 @@ final class LookupTable {
     }
 
     boolean hasOnlyDefault() {
-        return entries.isEmpty() && patterns.isEmpty();
+        return entries.isEmpty() && patterns.isEmpty() && file == null;
+    }
+
+    Optional<TableFile> file() {
+        return Optional.ofNullable(file);
+    }
+
+    /** Returns the table with the rows of its file as its own, so that their values can change, and reports that. */
+    LookupTable copied() {
+        if (file == null) {
+            return this;
+        }
+        file.block().differs(SourceFiles.copied(file.path()));
+        return new LookupTable(match, ignoresCase, rows(), otherwise(), null);
     }
 
     boolean hasPatterns() {
@@ -114,13 +134,13 @@ final class LookupTable {
         return otherwise.value();
     }
 
-    /** Returns a table with the same rows and other values. */
+    /** Returns a table with the same rows and other values. Those of its file must stay the same. */
     LookupTable with(Function<Row, ValueTemplate> value) {
         List<Row> rows = rows().stream().map(row -> row.with(value.apply(row))).toList();
         return new LookupTable(match, ignoresCase, rows, rows.getLast().value(), file);
     }
 
-    /** Returns the value for a key, with its groups filled in. Networks are left to Headgate. */
+    /** Returns the present value for a key, with its groups filled in. Networks are left to Headgate. */
     Optional<ValueTemplate> valueOf(String key) {
         if (match == Match.NETWORK) {
             return Optional.empty();
@@ -167,13 +187,15 @@ final class LookupTable {
     OutputMap written(ValueTemplate key) {
         OutputTable table = new OutputTable(key).match(match).otherwise(otherwise.value());
         if (ignoresCase
-                && entries.keySet().stream().anyMatch(text -> text.chars().anyMatch(Character::isLetter))) {
+                && (file != null
+                        || entries.keySet().stream()
+                                .anyMatch(text -> text.chars().anyMatch(Character::isLetter)))) {
             table.ignoreCase();
         }
         Set<String> inFile = Set.of();
-        if (file != null && file.rows().entrySet().stream().allMatch(row -> hasEntry(row.getKey(), row.getValue()))) {
+        if (file != null) {
             table.file(file.path());
-            inFile = file.rows().keySet();
+            inFile = file.keys();
         }
         for (Row row : rows()) {
             if (row.text() != null && !inFile.contains(row.text())) {
@@ -185,10 +207,6 @@ final class LookupTable {
         return table.build();
     }
 
-    private boolean hasEntry(String text, ValueTemplate value) {
-        return Row.of(text, value).equals(entries.get(folded(text)));
-    }
-
     @Override
     public boolean equals(@Nullable Object other) {
         return this == other
@@ -196,6 +214,7 @@ final class LookupTable {
                         && hash == table.hash
                         && match == table.match
                         && ignoresCase == table.ignoresCase
+                        && file().map(TableFile::path).equals(table.file().map(TableFile::path))
                         && rows().equals(table.rows()));
     }
 

@@ -3,10 +3,12 @@ package io.headgate.importer.nginx;
 import io.headgate.importer.match.RequestCondition;
 import io.headgate.importer.match.SearchRegex;
 import io.headgate.importer.nginx.LookupTable.Row;
+import io.headgate.importer.nginx.LookupTable.TableFile;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
+import io.headgate.importer.source.Ledger;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -79,8 +81,10 @@ final class Lookups {
     /**
      * @param variables those of Headgate on which the value depends, at any depth
      * @param depth the length of the longest chain of maps
+     * @param files those that may supply the value or a part of it, at any depth
      */
-    private record Entry(Lookup lookup, NginxDirective source, Set<String> variables, int depth) {}
+    private record Entry(
+            Lookup lookup, NginxDirective source, Set<String> variables, int depth, List<TableFile> files) {}
 
     /** The branches for the values of a lookup. They exclude one another, and the last needs no condition. */
     private record Branches(Map<RequestCondition, ValueTemplate> values, ValueTemplate otherwise) {}
@@ -107,11 +111,12 @@ final class Lookups {
         return ValueTemplate.variable(PARAMETER + name);
     }
 
-    /** Returns the placeholder for a lookup, or its value if the key is fixed. */
+    /** Returns the placeholder for a lookup, or its value if the key and the rows are fixed. */
     ValueTemplate of(NginxDirective source, Lookup lookup) {
         if (lookup.table().hasOnlyDefault()) {
             return lookup.filled(lookup.table().otherwise());
-        } else if (lookup.key().isLiteral()) {
+        } else if (lookup.key().equals(ValueTemplate.EMPTY)
+                || (lookup.key().isLiteral() && lookup.table().file().isEmpty())) {
             Optional<ValueTemplate> value = lookup.table().valueOf(lookup.key().text());
             if (value.isPresent()) {
                 return lookup.filled(value.get());
@@ -130,8 +135,14 @@ final class Lookups {
             if (lookup.kind() == Kind.SENT_PATH) {
                 variables.add(SENT_PATH);
             }
+            Set<Ledger.Entry> blocks = new HashSet<>();
+            List<TableFile> files = Stream.concat(
+                            lookup.table().file().stream(),
+                            lookup.arguments().values().stream().flatMap(this::files))
+                    .filter(file -> blocks.add(file.block()))
+                    .toList();
             placeholders.put(lookup, placeholder);
-            entries.put(placeholder, new Entry(lookup, source, variables, depth));
+            entries.put(placeholder, new Entry(lookup, source, variables, depth, files));
         }
         return ValueTemplate.variable(placeholder);
     }
@@ -139,7 +150,11 @@ final class Lookups {
     /** Like {@link #of}, but a lookup of the host has no placeholder if all names of the server get the same value. */
     ValueTemplate of(NginxDirective source, Lookup lookup, ServerTranslator server) {
         List<ValueTemplate> values = forHostNames(lookup, server);
-        return values.size() == 1 ? values.getFirst() : of(source, lookup);
+        return values.size() == 1 && lookup.table().file().isEmpty() ? values.getFirst() : of(source, lookup);
+    }
+
+    private Stream<TableFile> files(ValueTemplate value) {
+        return value.variables().map(entries::get).filter(Objects::nonNull).flatMap(entry -> entry.files().stream());
     }
 
     private static List<ValueTemplate> forHostNames(Lookup lookup, ServerTranslator server) {
@@ -239,7 +254,18 @@ final class Lookups {
     Optional<String> forPath(ValueTemplate value, String path) {
         ValueTemplate result =
                 substituted(value, path, name -> name.equals("path") ? ValueTemplate.literal(path) : null);
+        result = present(result);
         return result.isLiteral() ? Optional.of(result.text()) : Optional.empty();
+    }
+
+    /** Replaces the lookups of fixed keys with the values that their files have now. */
+    private ValueTemplate present(ValueTemplate value) {
+        return value.replace(name -> Optional.ofNullable(entries.get(name))
+                .map(Entry::lookup)
+                .filter(lookup -> lookup.key().isLiteral())
+                .flatMap(lookup -> lookup.table().valueOf(lookup.key().text()).map(lookup::filled))
+                .map(this::present)
+                .orElse(ValueTemplate.variable(name)));
     }
 
     /** Returns a value in terms of the target that the client sent, which an internal redirect does not change. */
@@ -347,7 +373,7 @@ final class Lookups {
      * @return nothing, unless the value is one of several fixed texts
      */
     Optional<ValueTemplate> converted(ValueTemplate value, String purpose, UnaryOperator<String> conversion) {
-        return outcomes(value).map(_ -> convert(value, purpose, conversion));
+        return presentOutcomes(value).map(_ -> convert(value, purpose, conversion));
     }
 
     private ValueTemplate convert(ValueTemplate value, String purpose, UnaryOperator<String> conversion) {
@@ -359,6 +385,7 @@ final class Lookups {
             Lookup lookup = joined(entry.lookup());
             Map<String, ValueTemplate> arguments = new HashMap<>();
             LookupTable table = lookup.table()
+                    .copied()
                     .with(row -> withParameters(convert(lookup.filled(row.value()), purpose, conversion), arguments));
             return of(entry.source(), new Lookup(Kind.TABLE, lookup.name(), lookup.key(), table, arguments));
         });
@@ -400,8 +427,13 @@ final class Lookups {
         return false;
     }
 
-    /** Returns the texts that a value may have, with the default last, if they are all fixed. */
+    /** Returns the texts that a value may have, with the default last, if they are all fixed and in no file. */
     Optional<List<String>> outcomes(ValueTemplate value) {
+        return files(value).findAny().isPresent() ? Optional.empty() : presentOutcomes(value);
+    }
+
+    /** Like {@link #outcomes}, with the values that files have now. The caller reports that it relies on them. */
+    private Optional<List<String>> presentOutcomes(ValueTemplate value) {
         String name = TextConditions.variable(value);
         Entry entry = entries.get(name);
         if (entry == null) {
@@ -410,17 +442,17 @@ final class Lookups {
             Lookup lookup = joined(entry.lookup());
             outcomes.put(
                     name,
-                    outcomes(lookup.table().rows().stream()
+                    presentOutcomes(lookup.table().rows().stream()
                             .map(row -> lookup.filled(row.value()))
                             .toList()));
         }
         return Objects.requireNonNull(outcomes.get(name));
     }
 
-    private Optional<List<String>> outcomes(List<ValueTemplate> values) {
+    private Optional<List<String>> presentOutcomes(List<ValueTemplate> values) {
         var texts = new LinkedHashSet<String>();
         for (ValueTemplate value : values) {
-            Optional<List<String>> its = outcomes(value);
+            Optional<List<String>> its = presentOutcomes(value);
             if (its.isEmpty()) {
                 return its;
             }
@@ -434,7 +466,15 @@ final class Lookups {
         return value.replace(name -> {
             Entry entry = entries.get(name);
             ValueTemplate variable = ValueTemplate.variable(name);
-            if (entry == null || !entry.lookup().hasCases() || isPartOfPath(directive, value, variable)) {
+            if (entry == null || !entry.lookup().hasCases()) {
+                return variable;
+            }
+            for (TableFile file : entry.files()) {
+                file.block()
+                        .differs("A route needs fixed text, so only the present values of "
+                                + file.path().getFileName() + " are translated. Import again after changing the file.");
+            }
+            if (isPartOfPath(directive, value, variable)) {
                 return variable;
             }
             TextConditions.requireTestable(request, directive, variable);
@@ -459,7 +499,7 @@ final class Lookups {
         return isInPath
                 && areWords.computeIfAbsent(
                         lookup,
-                        _ -> outcomes(lookup)
+                        _ -> presentOutcomes(lookup)
                                 .filter(texts -> texts.stream().allMatch(text -> text.matches("[\\w.-]*")))
                                 .isPresent());
     }
@@ -490,7 +530,7 @@ final class Lookups {
 
     private Branches branches(NginxDirective directive, ValueTemplate value, List<ValueTemplate> byHost) {
         Map<RequestCondition, ValueTemplate> values = new LinkedHashMap<>();
-        Optional<List<String>> texts = byHost.isEmpty() ? outcomes(value) : outcomes(byHost);
+        Optional<List<String>> texts = byHost.isEmpty() ? presentOutcomes(value) : presentOutcomes(byHost);
         if (texts.isPresent()) {
             for (String text : texts.get().subList(0, texts.get().size() - 1)) {
                 String regex = text.isEmpty() ? "^$" : WholeRegex.quote(text);
@@ -517,7 +557,7 @@ final class Lookups {
         } else if (!done.containsKey(entry)) {
             Lookup lookup = joined(entry.lookup());
             Map<String, ValueTemplate> arguments = new HashMap<>();
-            LookupTable table = lookup.table().with(row -> {
+            LookupTable table = lookup.table().copied().with(row -> {
                 ValueTemplate its = lookup.filled(row.value())
                         .replace(name -> row.regex() != null && LookupTable.isGroup(name)
                                 ? group(entry.source(), lookup.key(), row.regex(), Integer.parseInt(name))

@@ -6,14 +6,15 @@ import io.headgate.importer.match.SearchRegex;
 import io.headgate.importer.match.Truth;
 import io.headgate.importer.nginx.LookupTable.Row;
 import io.headgate.importer.nginx.LookupTable.TableFile;
+import io.headgate.importer.nginx.syntax.IncludedRows;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxValues;
 import io.headgate.importer.output.OutputTable.Match;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
+import io.headgate.importer.source.SourceFiles;
 import java.net.Inet4Address;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -26,6 +27,8 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +49,7 @@ record MapBlock(String key, LookupTable table, Set<String> variables) {
 
     /** Returns the table for the variable that a named group of this block's expressions sets. */
     MapBlock group(String name) {
-        return new MapBlock(key, table.with(row -> group(row.regex(), name)), Set.of());
+        return new MapBlock(key, table.copied().with(row -> group(row.regex(), name)), Set.of());
     }
 
     /** nginx tries the texts in any case, then names with wildcards, then the expressions in order. */
@@ -73,9 +76,8 @@ record MapBlock(String key, LookupTable table, Set<String> variables) {
             } else if (source.equals("default")) {
                 otherwise = value;
             } else {
-                String text = source.startsWith("\\") ? source.substring(1) : source;
-                boolean isWildcard = text.startsWith("*.") || text.startsWith(".") || text.endsWith(".*");
-                (hasHostNames && isWildcard ? wildcards : rows).add(Row.of(text, value));
+                String text = text(row);
+                (hasHostNames && isWildcard(text) ? wildcards : rows).add(Row.of(text, value));
             }
         }
         var empty = new KnownText("", /* isComplete= */ true);
@@ -83,41 +85,60 @@ record MapBlock(String key, LookupTable table, Set<String> variables) {
             // nginx tries no expression on an empty key.
             rows.add(Row.of("", otherwise));
         }
-        boolean matchesHosts = !wildcards.isEmpty()
-                && map.arg(0).equals("$host")
-                && rows.stream().allMatch(MapBlock::isForHost)
-                && wildcards.stream().allMatch(MapBlock::isForHost);
+        boolean matchesHosts =
+                (!wildcards.isEmpty() || (hasHostNames && !map.includedRows().isEmpty()))
+                        && map.arg(0).equals("$host")
+                        && rows.stream().allMatch(MapBlock::isForHost)
+                        && wildcards.stream().allMatch(MapBlock::isForHost);
         rows.addAll(
                 0, matchesHosts ? wildcards : asPatterns(wildcards, source -> translation.regex(map, source, true)));
+        boolean lacksWildcards = hasHostNames && !matchesHosts;
+        IncludedRows file =
+                followed(map, each -> !lacksWildcards || each.rows().stream().noneMatch(row -> isWildcard(text(row))));
+        if (file != null && lacksWildcards) {
+            map.entry().differs("A wildcard that is added to " + file.path().getFileName() + " has no effect.");
+        }
         return new MapBlock(
                 map.arg(0),
                 new LookupTable(
-                        matchesHosts ? Match.HOST : Match.EXACT, /* ignoresCase= */ true, rows, otherwise, file(map)),
+                        matchesHosts ? Match.HOST : Match.EXACT,
+                        /* ignoresCase= */ true,
+                        rows,
+                        otherwise,
+                        tableFile(map, file, MapBlock::text)),
                 variables);
     }
 
-    /** Returns the largest included file with nothing but fixed rows, if it has no key twice. */
-    private static @Nullable TableFile file(NginxDirective block) {
-        Map<Path, List<NginxDirective>> byFile = new LinkedHashMap<>();
-        block.children()
-                .forEach(row -> row.tableFile()
-                        .ifPresent(file -> byFile.computeIfAbsent(file, _ -> new ArrayList<>())
-                                .add(row)));
-        Map.Entry<Path, List<NginxDirective>> largest = byFile.entrySet().stream()
-                .max(Comparator.comparingInt(file -> file.getValue().size()))
+    private static String text(NginxDirective row) {
+        return row.name().startsWith("\\") ? row.name().substring(1) : row.name();
+    }
+
+    private static boolean isWildcard(String text) {
+        return text.startsWith("*.") || text.startsWith(".") || text.endsWith(".*");
+    }
+
+    /** Returns the largest included file that can be the map's {@code file}, and reports the others as copied. */
+    private static @Nullable IncludedRows followed(NginxDirective block, Predicate<IncludedRows> fits) {
+        IncludedRows largest = block.includedRows().stream()
+                .filter(file -> file.isMapFile() && fits.test(file))
+                .max(Comparator.comparingInt(file -> file.rows().size()))
                 .orElse(null);
-        if (largest == null) {
-            return null;
+        for (IncludedRows file : block.includedRows()) {
+            if (largest == null || !file.path().equals(largest.path())) {
+                block.entry().differs(SourceFiles.copied(file.path()));
+            }
+            if (SourceFiles.isGlob(file.pattern())) {
+                block.entry().differs("A new file that matches " + file.pattern() + " has no effect.");
+            }
         }
-        Map<String, ValueTemplate> rows = new HashMap<>();
-        for (NginxDirective row : largest.getValue()) {
-            // The table has an address as a network.
-            String key = block.name().equals("geo") && !row.name().contains("/")
-                    ? row.name() + (row.name().contains(":") ? "/128" : "/32")
-                    : row.name();
-            rows.put(key, ValueTemplate.literal(row.arg(0)));
-        }
-        return rows.size() == largest.getValue().size() ? new TableFile(largest.getKey(), rows) : null;
+        return largest;
+    }
+
+    private static @Nullable TableFile tableFile(
+            NginxDirective block, @Nullable IncludedRows file, Function<NginxDirective, String> key) {
+        return file == null
+                ? null
+                : new TableFile(file.path(), file.rows().stream().map(key).collect(Collectors.toSet()), block.entry());
     }
 
     private static boolean isForHost(Row row) {
@@ -182,19 +203,43 @@ record MapBlock(String key, LookupTable table, Set<String> variables) {
                 } else if (hasRanges && !row.args().isEmpty()) {
                     range(row.name(), ranges).forEach(network -> networks.put(network, row.arg(0)));
                 } else if (!row.name().matches("ranges|volatile")) {
-                    networks.put(NginxValues.network(row.name()).toString(), row.arg(0));
+                    networks.put(network(row), row.arg(0));
                 }
             }
         } catch (IllegalArgumentException _) {
             throw new UntranslatableException(geo, "List only networks, or ranges that do not overlap, and a default.");
+        }
+        IncludedRows file = followed(geo, each -> !hasRanges && isUnchanged(each, networks));
+        if (file != null
+                && geo.children().stream()
+                        .skip(file.end())
+                        .anyMatch(row -> !row.name().matches("default|volatile"))) {
+            geo.entry()
+                    .differs("A network that is added to " + file.path().getFileName()
+                            + " takes precedence over a row for the same network after the include.");
         }
         List<Row> rows = new ArrayList<>();
         networks.forEach((network, value) -> rows.add(Row.of(network, ValueTemplate.literal(value))));
         return new MapBlock(
                 geo.args().size() > 1 ? geo.arg(0).toLowerCase(Locale.ROOT) : "$remote_addr",
                 new LookupTable(
-                        Match.NETWORK, /* ignoresCase= */ false, rows, ValueTemplate.literal(otherwise), file(geo)),
+                        Match.NETWORK,
+                        /* ignoresCase= */ false,
+                        rows,
+                        ValueTemplate.literal(otherwise),
+                        tableFile(geo, file, MapBlock::network)),
                 Set.of());
+    }
+
+    private static String network(NginxDirective row) {
+        return NginxValues.network(row.name()).toString();
+    }
+
+    /** Whether no later row of the block replaces or deletes a network of a file. */
+    private static boolean isUnchanged(IncludedRows file, Map<String, String> networks) {
+        Map<String, String> own = new HashMap<>();
+        file.rows().forEach(row -> own.put(network(row), row.arg(0)));
+        return networks.entrySet().containsAll(own.entrySet());
     }
 
     /** Returns the networks that make up a range, and adds it to the earlier ones. */

@@ -116,6 +116,11 @@ public final class SourceFiles {
         }
     }
 
+    /** Returns the difference to report for a list whose rows the output contains in place of its name. */
+    public static String copied(Path file) {
+        return "The rows of " + file.getFileName() + " were copied, and later changes of the file have no effect.";
+    }
+
     /** Whether a file name contains {@code *}, {@code ?} or {@code [}. */
     public static boolean isGlob(String pattern) {
         return pattern.chars().anyMatch(c -> c == '*' || c == '?' || c == '[');

@@ -7,7 +7,7 @@ import java.util.BitSet;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * A hash table of byte strings, written as Latin-1, in three arrays: an entry costs its text and at most 28 bytes. It
+ * A hash table of byte strings, written as Latin-1, in three arrays: an entry costs its text and about 25 bytes. It
  * uses open addressing with linear probing. Filled by one thread, and not modified after {@link #trim}.
  */
 final class ByteStringTable {
@@ -37,10 +37,25 @@ final class ByteStringTable {
         return keyLengths.length() - 1;
     }
 
+    /** Makes room for more text at once, because each growth of a large array needs the old and the new one. */
+    void reserve(int bytes) {
+        text = Arrays.copyOf(text, textLength + bytes);
+    }
+
     /** Adds an entry, or returns false if the key is present. */
     boolean add(String key, String value) {
+        return add(key, value, /* replaces= */ false);
+    }
+
+    /**
+     * Adds an entry, and returns whether its key is new.
+     *
+     * @param replaces whether it hides an earlier entry with that key, or else is dropped
+     */
+    boolean add(String key, String value, boolean replaces) {
         int hash = hash(key);
-        if (find(key, key.length(), hash) != NONE) {
+        int earlier = find(key, key.length(), hash);
+        if (earlier != NONE && (!replaces || value(earlier).equals(value))) {
             return false;
         }
         if (entries.length == size * WIDTH) {
@@ -51,13 +66,16 @@ final class ByteStringTable {
         entries[size * WIDTH + 2] = append(value);
         keyLengths.set(key.length());
         if (2 * ++size > slots.length) {
-            slots = new int[2 * slots.length];
-            for (int entry = 0; entry < size - 1; entry++) {
-                place(entry);
+            int[] old = slots;
+            slots = new int[2 * old.length];
+            for (int slot : old) {
+                if (slot != 0) {
+                    place(slot - 1, NONE);
+                }
             }
         }
-        place(size - 1);
-        return true;
+        place(size - 1, earlier);
+        return earlier == NONE;
     }
 
     private int append(String more) {
@@ -70,18 +88,23 @@ final class ByteStringTable {
         return start;
     }
 
-    private void place(int entry) {
+    /** Gives an entry the slot of the one that it replaces, or a free slot for {@link #NONE}. */
+    private void place(int entry, int replaced) {
         int slot = firstSlot(entries[entry * WIDTH]);
-        while (slots[slot] != 0) {
+        while (slots[slot] != replaced + 1) {
             slot = (slot + 1) & (slots.length - 1);
         }
         slots[slot] = entry + 1;
     }
 
-    /** Frees the room for further entries. */
+    /** Frees the room for further entries, unless it is too little to be worth a copy. */
     void trim() {
-        text = Arrays.copyOf(text, textLength);
-        entries = Arrays.copyOf(entries, size * WIDTH);
+        if (textLength < text.length - text.length / 8) {
+            text = Arrays.copyOf(text, textLength);
+        }
+        if (size * WIDTH < entries.length - entries.length / 8) {
+            entries = Arrays.copyOf(entries, size * WIDTH);
+        }
     }
 
     /** Returns the number of the entry with this key, or {@link #NONE}. */

@@ -47,6 +47,15 @@ public final class LookupMap {
         }
     }
 
+    /** The result of adding a row of a file. */
+    public enum RowOutcome {
+        ADDED,
+        /** Added without the bits of its address that follow the prefix. */
+        HOST_BITS,
+        /** An earlier entry has an equivalent key. Of networks the later one counts, and otherwise the earlier one. */
+        DUPLICATE
+    }
+
     private final String name;
     private final Template key;
     private final Match match;
@@ -194,7 +203,23 @@ public final class LookupMap {
          */
         public boolean entry(String key, Template value) {
             record("entry " + key, value);
-            return entries.add(Template.bytesOf(key), value.source());
+            return entries.add(Template.bytesOf(key), value.source(), /* isRow= */ false) == RowOutcome.ADDED;
+        }
+
+        /** Makes room for the rows of a file of this size. */
+        public void reserve(int bytes) {
+            entries.reserve(bytes);
+        }
+
+        /**
+         * Adds a row of a file. Its key and its literal value are bytes, written as Latin-1.
+         *
+         * @throws IllegalArgumentException if the key does not suit the map; the message is what was expected
+         */
+        public RowOutcome row(String key, String value) {
+            var literal = new Template(value);
+            record("row " + key, literal);
+            return entries.add(key, literal.source(), /* isRow= */ true);
         }
 
         /** Adds a pattern, whose groups {@code value} may use. */

@@ -3,6 +3,7 @@ package io.headgate.proxy.template;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.headgate.proxy.template.LookupMap.Match;
+import io.headgate.proxy.template.LookupMap.RowOutcome;
 import java.net.InetAddress;
 import java.util.BitSet;
 import java.util.regex.Matcher;
@@ -35,29 +36,41 @@ final class MapEntries {
     }
 
     /**
-     * Adds an entry, or returns false if an earlier one has an equivalent key.
+     * Adds an entry.
      *
+     * @param isRow whether it is from a file, where a network may have host bits and replaces an equal one
      * @throws IllegalArgumentException if the key is invalid; the message is what was expected
      */
-    boolean add(String key, String value) {
-        size++;
-        return switch (match) {
-            case EXACT, PREFIX -> table.add(folded(key), value);
-            case HOST -> addHost(withoutFinalDot(folded(key)), value);
-            case NETWORK -> addNetwork(key, value);
+    RowOutcome add(String key, String value, boolean isRow) {
+        RowOutcome outcome = switch (match) {
+            case EXACT, PREFIX -> outcome(table.add(folded(key), value));
+            case HOST -> outcome(addHost(withoutFinalDot(folded(key)), value));
+            case NETWORK -> addNetwork(key, value, isRow);
         };
+        size += outcome == RowOutcome.DUPLICATE ? 0 : 1;
+        return outcome;
+    }
+
+    private static RowOutcome outcome(boolean isNew) {
+        return isNew ? RowOutcome.ADDED : RowOutcome.DUPLICATE;
+    }
+
+    void reserve(int bytes) {
+        table.reserve(bytes);
     }
 
     private boolean addHost(String host, String value) {
         if (host.length() > MAX_HOST_LENGTH || !HOST.matcher(host).matches()) {
             throw new IllegalArgumentException("a host such as example.com, *.example.com, .example.com or www.*");
         }
-        return host.startsWith(".")
-                ? table.add(host.substring(1), value) && table.add("*" + host, value)
-                : table.add(host, value);
+        if (!host.startsWith(".")) {
+            return table.add(host, value);
+        }
+        boolean isNewName = table.add(host.substring(1), value);
+        return table.add("*" + host, value) && isNewName;
     }
 
-    private boolean addNetwork(String text, String value) {
+    private RowOutcome addNetwork(String text, String value, boolean isRow) {
         Matcher parts = NETWORK.matcher(text);
         byte[] address = parts.matches() ? address(parts.group(1)) : null;
         if (address == null) {
@@ -69,11 +82,13 @@ final class MapEntries {
             throw new IllegalArgumentException("a prefix length of 0.." + bits);
         }
         String network = network(address, length);
-        if (!network.endsWith(new String(address, ISO_8859_1))) {
+        boolean hasHostBits = !network.endsWith(new String(address, ISO_8859_1));
+        if (hasHostBits && !isRow) {
             throw new IllegalArgumentException("a network address, with all bits after the prefix set to zero");
         }
         lengths(address).set(length);
-        return table.add(network, value);
+        boolean isNew = table.add(network, value, /* replaces= */ isRow);
+        return isNew && hasHostBits ? RowOutcome.HOST_BITS : outcome(isNew);
     }
 
     void trim() {

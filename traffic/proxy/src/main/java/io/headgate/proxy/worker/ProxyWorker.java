@@ -93,8 +93,8 @@ public final class ProxyWorker {
     private final SharedResources shared;
     private final TimerWheel wheel;
     private final HeldRequests held;
-    private final FilterChain filterChain = new FilterChain(this);
-    private final ResponsePhase responsePhase = new ResponsePhase();
+    private FilterChain filterChain = new FilterChain(this);
+    private ResponsePhase responsePhase = new ResponsePhase();
     private final IdentityHashMap<WorkerLocal<?>, Object> locals = new IdentityHashMap<>();
     private boolean isTicking;
     private final ByteBufAllocator allocator;
@@ -311,6 +311,9 @@ public final class ProxyWorker {
         long nowNanos = System.nanoTime();
         boolean tiesChanged = pools.writers().adopt(next.ties());
         Set<String> removedPools = pools.adopt();
+        // Both refer to the route of their last request, so an idle worker would keep its maps in memory.
+        filterChain = new FilterChain(this);
+        responsePhase = new ResponsePhase();
         identityHeaders = next.identityHeaders();
         secretParameters = next.secretParameters();
         if (next.revision() == nextLogsRevision) {

@@ -2,11 +2,9 @@ package io.headgate.importer.nginx.syntax;
 
 import io.headgate.importer.source.Ledger;
 import io.headgate.importer.source.SourceException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** A directive with its arguments, its block and its entry in the ledger. Compared by identity. */
 public final class NginxDirective {
@@ -14,7 +12,7 @@ public final class NginxDirective {
     private final List<String> args;
     private final List<NginxDirective> children;
     private final Ledger.Entry entry;
-    private @Nullable Path tableFile;
+    private List<IncludedRows> includedRows = List.of();
 
     public NginxDirective(String name, List<String> args, List<NginxDirective> children, Ledger.Entry entry) {
         this.name = name;
@@ -69,13 +67,13 @@ public final class NginxDirective {
         return children.stream().flatMap(child -> Stream.concat(Stream.of(child), child.descendants()));
     }
 
-    /** Returns the included file that has this row of a table, if Headgate can read that file as a map's. */
-    public Optional<Path> tableFile() {
-        return Optional.ofNullable(tableFile);
+    /** Returns the files that this table includes. Their rows are also among its children. */
+    public List<IncludedRows> includedRows() {
+        return includedRows;
     }
 
-    void setTableFile(Path file) {
-        tableFile = file;
+    void setIncludedRows(List<IncludedRows> files) {
+        includedRows = List.copyOf(files);
     }
 
     public Ledger.Entry entry() {

@@ -1,5 +1,6 @@
 package io.headgate.importer.nginx.syntax;
 
+import io.headgate.configuration.template.MapFile;
 import io.headgate.importer.nginx.syntax.NginxTokenizer.End;
 import io.headgate.importer.nginx.syntax.NginxTokenizer.Statement;
 import io.headgate.importer.source.Ledger;
@@ -10,9 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -26,12 +27,6 @@ public final class NginxParser {
 
     /** Blocks whose lines are data. They share the block's entry in the ledger. */
     private static final Set<String> TABLES = Set.of("map", "geo", "types", "split_clients", "charset_map");
-
-    private static final String PLAIN_WORD = "(?:[!-~&&[^\\\\$;#\"'{}]]++|\"[ -~&&[^\\\\$\"]]*+\")";
-
-    /** A line that nginx and a map file of Headgate read alike: a fixed key and value, or a comment. */
-    private static final Pattern PLAIN_ROW = Pattern.compile("[ \\t]*+(?:(?!\"?(?:~|default\\b|include\\b))"
-            + PLAIN_WORD + "[ \\t]++" + PLAIN_WORD + ";[ \\t]*+)?(?:#[\\t -~]*)?");
 
     private static final Set<String> SITE_DIRECTORIES = Set.of("sites-available", "sites-enabled", "conf.d", "http.d");
     private static final List<String> USUAL_PREFIXES = List.of("/etc/nginx/", "/usr/local/nginx/conf/");
@@ -47,6 +42,14 @@ public final class NginxParser {
     private final Ledger ledger;
     private final Path file;
     private final Path prefix;
+
+    /** The files that the table being read has included. */
+    private final List<IncludedRows> includedRows = new ArrayList<>();
+
+    /** The number of directives since the last block began. */
+    private int rowCount;
+
+    private boolean isInGeo;
 
     public NginxParser(Path file, SourceFiles files, Ledger ledger) {
         this.files = files;
@@ -87,6 +90,7 @@ public final class NginxParser {
                                 : include(directive, statement.at(), nesting));
             } else {
                 directives.add(directive);
+                rowCount++;
             }
         }
         if (opened == null && statement.end() == End.CLOSE_BRACE) {
@@ -110,10 +114,17 @@ public final class NginxParser {
                 throw new SourceException(statement.at(), "blocks are nested more than " + MAX_BLOCK_DEPTH + " deep");
             }
             var inner = new Nesting(nesting.includes(), nesting.blocks() + 1, TABLES.contains(name) ? entry : shared);
+            includedRows.clear();
+            rowCount = 0;
+            isInGeo = name.equals("geo");
             children = block(tokens, statement, inner);
         }
-        return new NginxDirective(
+        var directive = new NginxDirective(
                 name, statement.words().subList(1, statement.words().size()), children, entry);
+        if (statement.end() == End.OPEN_BRACE && TABLES.contains(name)) {
+            directive.setIncludedRows(includedRows);
+        }
+        return directive;
     }
 
     private static String shown(List<String> words) {
@@ -139,10 +150,16 @@ public final class NginxParser {
                     new NginxTokenizer(path.toString(), text),
                     null,
                     new Nesting(depth, nesting.blocks(), nesting.shared()));
-            if (nesting.shared() != null && text.lines().allMatch(PLAIN_ROW.asMatchPredicate())) {
-                included.forEach(row -> row.setTableFile(path.toAbsolutePath().normalize()));
+            if (nesting.shared() != null) {
+                includedRows.add(new IncludedRows(
+                        path.toAbsolutePath().normalize(), pattern, included, isMapFile(text, included), rowCount));
+            } else if (!included.isEmpty() && included.stream().allMatch(NginxParser::isListItem)) {
+                include.entry().differs(SourceFiles.copied(path));
             }
             directives.addAll(included);
+        }
+        if (nesting.shared() == null && !found.isEmpty() && directives.isEmpty()) {
+            include.entry().differs("It includes no directives now, and later changes have no effect.");
         }
         if (found.isEmpty() && SourceFiles.isGlob(pattern)) {
             include.entry().differs("No file on this machine matches the pattern, so nothing is included.");
@@ -160,6 +177,28 @@ public final class NginxParser {
             include.use();
         }
         return directives;
+    }
+
+    private boolean isMapFile(String text, List<NginxDirective> rows) {
+        return rows.stream().allMatch(row -> row.args().size() == 1)
+                && MapFile.hasEntries(
+                        text,
+                        isInGeo,
+                        rows.stream()
+                                .map(row -> Map.entry(
+                                        row.name().substring(row.name().startsWith("\\") ? 1 : 0), row.arg(0)))
+                                .toList());
+    }
+
+    /** Whether a directive belongs to a list that scripts tend to maintain: clients, proxies, endpoints or redirects. */
+    private static boolean isListItem(NginxDirective directive) {
+        return switch (directive.name()) {
+            case "allow", "deny", "set_real_ip_from", "real_ip_header", "real_ip_recursive" -> true;
+            case "server" -> !directive.args().isEmpty();
+            case "rewrite" ->
+                directive.args().contains("permanent") || directive.args().contains("redirect");
+            default -> false;
+        };
     }
 
     /** Whether a pattern looks in a directory that has not been copied to this machine. */
