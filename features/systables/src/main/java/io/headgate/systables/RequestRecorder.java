@@ -36,7 +36,19 @@ public final class RequestRecorder implements ExchangeObserver {
     private final Ring serverErrors = new Ring(RECENT_ERRORS);
     private final Ring otherErrors = new Ring(RECENT_ERRORS);
 
-    private record Sample(long atMillis, CompletedExchange exchange) {}
+    /** Has only the names of the route, which would keep the maps of a replaced configuration in memory. */
+    private record Sample(
+            long atMillis,
+            CompletedExchange exchange,
+            @Nullable String host,
+            @Nullable String route) {
+        static Sample of(long atMillis, CompletedExchange exchange) {
+            Route route = exchange.route();
+            return route == null
+                    ? new Sample(atMillis, exchange, null, null)
+                    : new Sample(atMillis, exchange.withoutRoute(), route.host(), route.name());
+        }
+    }
 
     /** The latest samples. Lock-free. */
     private static final class Ring {
@@ -62,7 +74,7 @@ public final class RequestRecorder implements ExchangeObserver {
 
     @Override
     public void ended(CompletedExchange exchange) {
-        var sample = new Sample(System.currentTimeMillis(), exchange);
+        var sample = Sample.of(System.currentTimeMillis(), exchange);
         if (exchange.isRefusedOrFailed()) {
             refused.add(sample.atMillis / MILLIS_PER_MINUTE, exchange.client(), reason(exchange));
             (exchange.status() >= 500 ? serverErrors : otherErrors).add(sample);
@@ -164,13 +176,12 @@ public final class RequestRecorder implements ExchangeObserver {
 
     private static List<@Nullable Object> row(Sample sample) {
         CompletedExchange exchange = sample.exchange;
-        Route route = exchange.route();
         return Arrays.asList(
                 RelationTables.moment(Instant.ofEpochMilli(sample.atMillis)),
                 shown(exchange.client()),
                 exchange.listener(),
-                route == null ? null : route.host(),
-                route == null ? null : route.name(),
+                sample.host,
+                sample.route,
                 exchange.pool(),
                 exchange.endpoint(),
                 (long) exchange.status(),

@@ -26,6 +26,12 @@ public record CompletedExchange(
         int status,
         @Nullable String reason,
         long durationNanos) {
+    /** Returns a copy that can be kept after a reload, because it does not refer to the configuration. */
+    public CompletedExchange withoutRoute() {
+        return new CompletedExchange(
+                listener, client, /* route= */ null, pool, endpoint, status, reason, durationNanos);
+    }
+
     /** Returns whether the request was rejected or failed. */
     public boolean isRefusedOrFailed() {
         return isRefusedOrFailed(status, reason);

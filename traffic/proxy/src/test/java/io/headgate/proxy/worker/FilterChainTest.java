@@ -19,6 +19,7 @@ import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
 import io.headgate.proxy.testing.TestClient;
+import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -100,6 +101,27 @@ class FilterChainTest {
 
     private static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
         return Objects.requireNonNull(queue.poll(20, TimeUnit.SECONDS), "nothing within 20 s");
+    }
+
+    private WeakReference<HttpFilter> filterThatHasRun() throws Exception {
+        HttpFilter filter = new Tracing("old");
+        try (TestClient client = connect(TestClient.Version.HTTP1, filter)) {
+            client.post("").answer();
+        }
+        return new WeakReference<>(filter);
+    }
+
+    @Test
+    void anIdleWorkerReleasesTheFiltersOfAReplacedConfiguration() throws Exception {
+        WeakReference<HttpFilter> old = filterThatHasRun();
+
+        proxy.serve(SnapshotBuilder.to(endpoint));
+
+        // The worker may not have seen the connection close yet.
+        for (int i = 0; i < 100 && !old.refersTo(null); i++) {
+            System.gc();
+        }
+        assertThat(old.get()).isNull();
     }
 
     @ParameterizedTest
