@@ -93,6 +93,7 @@ final class DirectiveCatalog {
             unsupported("Use the status and metrics of Headgate's admin listener.", """
                     status_zone vhost_traffic_status*
                     """),
+            unsupported("Give the pool a health check with the key health.", "health_check health_check_timeout match"),
             unsupported("Headgate does not add trailers. Use headers.response.", "add_trailer add_trailer_inherit"),
             unsupported("Write a jwt authenticator.", "auth_jwt_*"),
             unsupported("Headgate does not check endpoints against a CRL.", "*_ssl_crl"),

@@ -227,8 +227,8 @@ final class NginxVariables {
             case "hostname" ->
                 inHeader(name, ValueTemplate.variable("local-address"), "Headgate sends its local address instead.");
             case "date_gmt", "date_local", "time_local", "time_iso8601" ->
-                directive.name().matches("add_header|more_set_headers")
-                        ? inHeader(name, ValueTemplate.EMPTY, "It is left out. The header Date has the time.")
+                directive.name().equals("add_header") && directive.arg(0).equalsIgnoreCase("last-modified")
+                        ? inHeader(name, ValueTemplate.EMPTY, "The header is removed, which also prevents caching.")
                         : PathCaptures.unknown("$" + name);
             case "invalid_referer" -> ValueTemplate.literal(ValidReferers.accept(request) ? "" : "1");
             case "ssl_protocol" ->

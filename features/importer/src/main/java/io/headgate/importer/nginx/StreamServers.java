@@ -7,14 +7,18 @@ import io.headgate.importer.nginx.syntax.NginxValues;
 import io.headgate.importer.output.OutputMap;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Translates the servers of a {@code stream} block into TCP and UDP listeners. Confined to one import. */
 final class StreamServers {
@@ -29,13 +33,18 @@ final class StreamServers {
     private record Socket(NginxListeners.Address address, String protocol) {}
 
     private final NginxTranslation translation;
+    private final Map<Socket, OutputMap> listeners = new HashMap<>();
 
     StreamServers(NginxTranslation translation) {
         this.translation = translation;
     }
 
     void translate() {
-        for (NginxDirective block : translation.top.own("server")) {
+        List<NginxDirective> defaultsFirst = translation.top.own("server").stream()
+                .sorted(Comparator.comparing(block -> block.children("listen").stream()
+                        .noneMatch(listen -> listen.args().contains("default_server"))))
+                .toList();
+        for (NginxDirective block : defaultsFirst) {
             NginxScope server = translation.top.enter(block);
             if (isRestricted(server)) {
                 block.entry()
@@ -139,8 +148,38 @@ final class StreamServers {
         }
         Duration idle = server.use("proxy_timeout").map(NginxValues::time).orElse(PROXY_TIMEOUT);
         listener.map("timeouts").put("idle", NginxListeners.atLeastASecond(idle));
-        translation.output.addListener(
-                socket.protocol() + "-" + socket.address().port(), listener);
+        OutputMap first = listeners.putIfAbsent(socket, listener);
+        if (first == null) {
+            translation.output.addListener(
+                    socket.protocol() + "-" + socket.address().port(), listener);
+        } else {
+            addByName(server, listener, first);
+        }
+    }
+
+    /** Adds a further server of a socket to the listener of its default server. */
+    private static void addByName(NginxScope server, OutputMap own, OutputMap listener) {
+        List<String> names = NginxHosts.names(server).toList();
+        boolean admitsAlike = Stream.of("access", "trusted-proxies")
+                        .allMatch(key -> Objects.equals(own.get(key), listener.get(key)))
+                && own.has("certificates") == listener.has("certificates")
+                && Objects.equals(
+                        own.map("tls").get("client-auth"), listener.map("tls").get("client-auth"));
+        if (!admitsAlike
+                || !(own.get("pool") instanceof String pool)
+                || own.has("sni")
+                || names.isEmpty()
+                || !names.stream().allMatch(name -> TextRule.HOST.accepts(name.replaceFirst("^\\*\\.", "")))) {
+            throw new UntranslatableException(
+                    server.block(), "Servers on one port need plain names, and the same rules for their clients.");
+        }
+        names.forEach(name -> listener.map("sni").put(name.toLowerCase(Locale.ROOT), pool));
+        if (own.get("certificates") instanceof List<?> certificates) {
+            certificates.stream()
+                    .filter(each -> !(listener.get("certificates") instanceof List<?> known && known.contains(each)))
+                    .forEach(each -> listener.add("certificates", each));
+        }
+        server.block().entry().differs("It shares the default server's listener, with its TLS settings and timeouts.");
     }
 
     private void terminateTls(NginxScope server, OutputMap listener, NginxDirective listen) {

@@ -244,6 +244,18 @@ final class NginxOperationTest {
     }
 
     @Test
+    void streamServersOnOnePortShareAListenerOnlyIfTheyAdmitTheSameClients() throws IOException {
+        String source = """
+                stream { ssl_certificate /a.pem; ssl_certificate_key /a.key;
+                    server { listen 993 ssl; server_name b.example; %s proxy_pass 10.0.0.2:143; }
+                    server { listen 993 ssl default_server; proxy_pass 10.0.0.1:143; } }
+                """;
+
+        assertThat(output(source.formatted(""))).contains("pool: \"10.0.0.1-143\"", "sni: b.example: \"10.0.0.2-143\"");
+        assertThat(output(source.formatted("allow ::1; deny all;"))).doesNotContain("sni:");
+    }
+
+    @Test
     void eachPortOfARangeBecomesAListener() throws IOException {
         assertThat(output("stream { server { listen 7000-7001; proxy_pass 10.0.0.1:$server_port; } }"))
                 .contains("0.0.0.0:7000", "0.0.0.0:7001", "10.0.0.1:7000", "10.0.0.1:7001");
