@@ -101,7 +101,8 @@ final class NginxVariables {
      * Returns a text that belongs to no location, such as a log format, in Headgate's variables, and declares the maps
      * that it uses. A variable without an equivalent, or a map with one, becomes {@link PathCaptures#unknown}.
      *
-     * @param own gets the lower-case name of each variable that the text reads, also through maps, and may return a value in place of the usual one
+     * @param own gets the lower-case name of each variable that the text reads, also through maps, and may return a
+     *     value in place of the usual one
      */
     static ValueTemplate outside(
             NginxTranslation translation,

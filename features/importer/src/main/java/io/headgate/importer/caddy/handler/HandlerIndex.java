@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Consecutive handlers of one kind, by the host or the start of the path that they require. A site with a thousand paths
- * has a thousand branches, and with the index each of them tests only a few handlers. Immutable.
+ * Consecutive handlers of one kind, by the host or the start of the path that they require. A site with a thousand
+ * paths has a thousand branches, and with the index each of them tests only a few handlers. Immutable.
  */
 final class HandlerIndex {
     /** In a series of one of these kinds, every matcher sees the same path. */

@@ -190,7 +190,7 @@ public final class NginxParser {
                                 .toList());
     }
 
-    /** Whether a directive belongs to a list that scripts tend to maintain: clients, proxies, endpoints or redirects. */
+    /** Whether a directive belongs to a list that scripts often maintain: clients, proxies, endpoints or redirects. */
     private static boolean isListItem(NginxDirective directive) {
         return switch (directive.name()) {
             case "allow", "deny", "set_real_ip_from", "real_ip_header", "real_ip_recursive" -> true;
