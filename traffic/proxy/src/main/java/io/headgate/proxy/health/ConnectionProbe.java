@@ -10,6 +10,7 @@ import io.headgate.proxy.script.ScriptRun;
 import io.headgate.proxy.upstream.ConnectFailureText;
 import io.headgate.proxy.upstream.Pool;
 import io.headgate.proxy.upstream.Pool.HealthCheck;
+import io.headgate.proxy.upstream.ProxiedAddresses;
 import io.headgate.proxy.upstream.UpstreamChannelInitializer;
 import io.headgate.proxy.upstream.UpstreamStream;
 import io.headgate.proxy.upstream.UpstreamTls;
@@ -57,7 +58,6 @@ import io.netty.util.ReferenceCountUtil;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.Inet6Address;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -158,9 +158,6 @@ final class ConnectionProbe {
 
     /** Writes the PROXY header as part of connecting, so that it precedes the probe and any TLS handshake. */
     private static final class ProxyHeaderSender extends ChannelOutboundHandlerAdapter {
-        /** The placeholder for both addresses of a connection to a Unix socket. */
-        private static final InetSocketAddress NO_ADDRESS = new InetSocketAddress(InetAddress.ofLiteral("0.0.0.0"), 0);
-
         private final ProxyProtocolHeader.Version version;
 
         ProxyHeaderSender(ProxyProtocolHeader.Version version) {
@@ -173,12 +170,8 @@ final class ConnectionProbe {
             ChannelPromise connected = context.newPromise();
             connected.addListener(_ -> {
                 if (connected.isSuccess()) {
-                    byte[] header = to instanceof InetSocketAddress remote
-                            ? ProxyProtocolHeader.writeOwn(
-                                    version,
-                                    (InetSocketAddress) context.channel().localAddress(),
-                                    remote)
-                            : ProxyProtocolHeader.writeOwn(version, NO_ADDRESS, NO_ADDRESS);
+                    byte[] header = ProxiedAddresses.ownHeader(
+                            version, context.channel().localAddress(), to);
                     context.writeAndFlush(Unpooled.wrappedBuffer(header), promise);
                 } else {
                     promise.tryFailure(connected.cause());

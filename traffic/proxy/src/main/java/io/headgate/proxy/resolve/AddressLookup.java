@@ -5,16 +5,10 @@ import io.headgate.base.WildcardAddresses;
 import io.headgate.dns.wire.AddressQuery;
 import io.headgate.dns.wire.AddressQuery.Answer;
 import io.headgate.dns.wire.AddressQuery.Family;
-import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.DatagramPacket;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.SocketTimeoutException;
-import java.nio.ByteBuffer;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
@@ -25,8 +19,7 @@ import org.jspecify.annotations.Nullable;
  * One DNS lookup of a host name's addresses: queries the name servers as resolv.conf(5) specifies until one gives a
  * definite response. Blocking; confined to one virtual thread.
  *
- * <p>The A and AAAA queries are sent together. Each attempt uses a new socket and each query a random id, so that an
- * attacker must guess both port and id to spoof a response.
+ * <p>The A and AAAA queries are sent together.
  */
 final class AddressLookup {
     /**
@@ -34,11 +27,6 @@ final class AddressLookup {
      * section 3).
      */
     private static final Duration SECOND_FAMILY_TIMEOUT = Duration.ofMillis(500);
-
-    /** The maximum size of a DNS message over UDP without EDNS. */
-    static final int DATAGRAM_OCTETS = 512;
-
-    static final SecureRandom IDS = new SecureRandom();
 
     private final ResolvConf settings;
     private final int port;
@@ -127,36 +115,24 @@ final class AddressLookup {
     /** Queries one server for the families that have no result yet. */
     private void query(String name, InetSocketAddress server) throws IOException {
         Map<Family, AddressQuery> open = new EnumMap<>(Family.class);
-        try (DatagramSocket socket = new DatagramSocket()) {
-            // A connected socket accepts datagrams only from this server, and reports ICMP port unreachable.
-            socket.connect(server);
+        try (var socket = new NameServerSocket(server, settings.timeout())) {
             for (Family family : Family.values()) {
                 if (!found.containsKey(family)) {
-                    AddressQuery dnsQuery = new AddressQuery((short) IDS.nextInt(), name, family);
-                    byte[] octets = dnsQuery.octets();
-                    socket.send(new DatagramPacket(octets, octets.length));
+                    AddressQuery dnsQuery = new AddressQuery(NameServerSocket.randomId(), name, family);
+                    socket.send(dnsQuery.octets());
                     open.put(family, dnsQuery);
                 }
             }
-            long deadlineNanos = System.nanoTime() + settings.timeout().toNanos();
-            byte[] message = new byte[DATAGRAM_OCTETS];
             while (!open.isEmpty()) {
-                long leftMillis = (deadlineNanos - System.nanoTime()) / 1_000_000;
-                if (leftMillis <= 0) {
-                    throw new SocketTimeoutException();
-                }
-                socket.setSoTimeout((int) leftMillis);
-                DatagramPacket packet = new DatagramPacket(message, message.length);
-                socket.receive(packet);
+                byte[] message = socket.receive();
                 for (AddressQuery dnsQuery : List.copyOf(open.values())) {
-                    if (dnsQuery.isAnsweredBy(message, packet.getLength())) {
+                    if (dnsQuery.isAnsweredBy(message, message.length)) {
                         open.remove(dnsQuery.family());
-                        handleResponse(dnsQuery, dnsQuery.read(message, packet.getLength()), server);
+                        handleResponse(dnsQuery, dnsQuery.read(message, message.length), server);
                     }
                 }
                 if (hasAddresses()) {
-                    long secondNanos = System.nanoTime() + SECOND_FAMILY_TIMEOUT.toNanos();
-                    deadlineNanos = secondNanos - deadlineNanos < 0 ? secondNanos : deadlineNanos;
+                    socket.shortenTimeout(SECOND_FAMILY_TIMEOUT);
                 }
             }
         }
@@ -176,29 +152,11 @@ final class AddressLookup {
 
     /** Repeats a query over TCP after a truncated response. */
     private Answer queryOverTcp(AddressQuery dnsQuery, InetSocketAddress server) throws IOException {
-        byte[] message = exchangeOverTcp(dnsQuery.octets(), server, settings.timeout());
+        byte[] message = NameServerSocket.exchangeOverTcp(dnsQuery.octets(), server, settings.timeout());
         Answer answer = dnsQuery.read(message, message.length);
         if (answer instanceof Answer.Truncated) {
             throw new IOException("truncated response over TCP");
         }
         return answer;
-    }
-
-    /** Sends a query on a new connection, and returns the response. The timeout applies to each step. */
-    static byte[] exchangeOverTcp(byte[] query, InetSocketAddress server, Duration timeout) throws IOException {
-        int timeoutMillis = (int) timeout.toMillis();
-        try (Socket socket = new Socket()) {
-            socket.connect(server, timeoutMillis);
-            socket.setSoTimeout(timeoutMillis);
-            socket.getOutputStream()
-                    .write(ByteBuffer.allocate(2 + query.length)
-                            .putShort((short) query.length)
-                            .put(query)
-                            .array());
-            DataInputStream in = new DataInputStream(socket.getInputStream());
-            byte[] message = new byte[in.readUnsignedShort()];
-            in.readFully(message);
-            return message;
-        }
     }
 }

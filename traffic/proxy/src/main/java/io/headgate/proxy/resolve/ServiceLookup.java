@@ -4,8 +4,6 @@ import io.headgate.base.AddressText;
 import io.headgate.dns.wire.ServiceQuery;
 import io.headgate.dns.wire.ServiceQuery.Response;
 import java.io.IOException;
-import java.net.DatagramPacket;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
@@ -68,7 +66,7 @@ final class ServiceLookup {
             for (InetAddress address : settings.servers()) {
                 String server = "DNS server " + AddressText.of(address);
                 try {
-                    var query = new ServiceQuery((short) AddressLookup.IDS.nextInt(), name);
+                    var query = new ServiceQuery(NameServerSocket.randomId(), name);
                     Response response = exchange(query, new InetSocketAddress(address, port));
                     hasResponse = true;
                     switch (response) {
@@ -98,27 +96,17 @@ final class ServiceLookup {
     }
 
     private static Response overTcp(ServiceQuery query, InetSocketAddress server, Duration timeout) throws IOException {
-        byte[] message = AddressLookup.exchangeOverTcp(query.octets(), server, timeout);
+        byte[] message = NameServerSocket.exchangeOverTcp(query.octets(), server, timeout);
         return query.read(message, message.length);
     }
 
     private Response overUdp(ServiceQuery query, InetSocketAddress server) throws IOException {
-        try (var socket = new DatagramSocket()) {
-            socket.connect(server);
-            byte[] octets = query.octets();
-            socket.send(new DatagramPacket(octets, octets.length));
-            long deadlineNanos = System.nanoTime() + settings.timeout().toNanos();
-            byte[] message = new byte[AddressLookup.DATAGRAM_OCTETS];
+        try (var socket = new NameServerSocket(server, settings.timeout())) {
+            socket.send(query.octets());
             while (true) {
-                long leftMillis = (deadlineNanos - System.nanoTime()) / 1_000_000;
-                if (leftMillis <= 0) {
-                    throw new SocketTimeoutException();
-                }
-                socket.setSoTimeout((int) leftMillis);
-                var packet = new DatagramPacket(message, message.length);
-                socket.receive(packet);
-                if (query.isAnsweredBy(message, packet.getLength())) {
-                    return query.read(message, packet.getLength());
+                byte[] message = socket.receive();
+                if (query.isAnsweredBy(message, message.length)) {
+                    return query.read(message, message.length);
                 }
             }
         }

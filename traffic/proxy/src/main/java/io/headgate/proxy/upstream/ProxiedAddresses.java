@@ -27,7 +27,7 @@ public record ProxiedAddresses(InetSocketAddress source, InetSocketAddress desti
     }
 
     /** Returns the header of a connection that belongs to no client. A Unix socket has placeholders as addresses. */
-    static byte[] ownHeader(ProxyProtocolHeader.Version version, SocketAddress local, SocketAddress remote) {
+    public static byte[] ownHeader(ProxyProtocolHeader.Version version, SocketAddress local, SocketAddress remote) {
         return local instanceof InetSocketAddress from && remote instanceof InetSocketAddress to
                 ? ProxyProtocolHeader.writeOwn(version, from, to)
                 : ProxyProtocolHeader.writeOwn(version, NO_ADDRESS, NO_ADDRESS);
