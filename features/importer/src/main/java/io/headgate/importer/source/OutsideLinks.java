@@ -24,15 +24,19 @@ public final class OutsideLinks {
 
     private OutsideLinks() {}
 
-    /** Returns a message for the report that names the links, if the root exists and has any. */
+    /** Returns a message for the report, if the root has such links or is too large to search completely. */
     public static Optional<String> describe(Path root) {
+        return describe(root, MAX_ENTRIES);
+    }
+
+    static Optional<String> describe(Path root, int maxEntries) {
         Optional<Path> real = realPath(root).filter(Files::isDirectory);
         if (real.isEmpty()) {
             return Optional.empty();
         }
         List<String> links = new ArrayList<>();
         Queue<Path> directories = new ArrayDeque<>(List.of(real.get()));
-        int remaining = MAX_ENTRIES;
+        int remaining = maxEntries;
         while (!directories.isEmpty() && remaining > 0) {
             for (Path entry : entries(directories.remove(), remaining)) {
                 remaining--;
@@ -45,20 +49,24 @@ public final class OutsideLinks {
                 }
             }
         }
-        if (links.isEmpty()) {
-            return Optional.empty();
+        List<String> named = new ArrayList<>(links.subList(0, Math.min(links.size(), MAX_NAMED)));
+        if (links.size() > MAX_NAMED) {
+            named.add((links.size() - MAX_NAMED) + " more");
         }
-        String named = String.join(", ", links.subList(0, Math.min(links.size(), MAX_NAMED)));
-        return Optional.of("Links that lead out of " + root + " count as missing: " + named
-                + (links.size() > MAX_NAMED ? " and " + (links.size() - MAX_NAMED) + " more" : "")
-                + ". List the directories that they may reach in files.symlinks.");
+        if (remaining == 0) {
+            named.add("any beyond the first " + maxEntries + " files, which were not searched");
+        }
+        return named.isEmpty()
+                ? Optional.empty()
+                : Optional.of("Links that lead out of " + root + " count as missing: " + String.join(", ", named)
+                        + ". List the directories that they may reach in files.symlinks.");
     }
 
     /** Leaves out hidden names, which are not served either way, and what cannot be read. */
     private static List<Path> entries(Path directory, int limit) {
         try (Stream<Path> entries = Files.list(directory)) {
-            return entries.limit(limit)
-                    .filter(entry -> !entry.getFileName().toString().matches("(?s)\\.(?!well-known$).*"))
+            return entries.filter(entry -> !entry.getFileName().toString().matches("(?s)\\.(?!well-known$).*"))
+                    .limit(limit)
                     .sorted()
                     .toList();
         } catch (IOException | UncheckedIOException _) {
