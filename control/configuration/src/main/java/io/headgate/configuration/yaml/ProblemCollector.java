@@ -67,7 +67,7 @@ public final class ProblemCollector {
                 problem.severity(), problem.kind(), problem.at(), problem.key(), message, problem.suggestions());
     }
 
-    /** Records an error, and ignores later ones at the same place. */
+    /** Records an error, and ignores later errors and warnings at the same place. */
     void finalError(Kind kind, SourcePosition at, String key, String message) {
         error(kind, at, key, message);
         settled.add(at);
@@ -78,7 +78,7 @@ public final class ProblemCollector {
     }
 
     public void warning(Kind kind, SourcePosition at, String key, String message) {
-        if (warnings.size() < MAX) {
+        if (warnings.size() < MAX && !settled.contains(at)) {
             warnings.add(new ConfigProblem(Severity.WARNING, kind, at, key, message, List.of()));
         }
     }

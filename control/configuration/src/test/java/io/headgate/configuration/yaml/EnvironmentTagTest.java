@@ -89,6 +89,13 @@ final class EnvironmentTagTest {
                 .contains("front.yaml:2:48 hosts.*.routes[0].timeout: ", "HEADGATE_TEST_UNSET is not set");
     }
 
+    @Test
+    void anUnsetVariableIsNotAlsoReportedAsEmpty() throws IOException {
+        Path file = write("pool: app, headers: { request: { set: { a: !env '${HEADGATE_TEST_UNSET}' } } }");
+
+        assertThat(errors(ConfigReader.read(file))).singleElement().asString().contains("is not set");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
