@@ -32,8 +32,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Translate an nginx, HAProxy, Caddy or Envoy ratelimit configuration, or check Ingresses.",
             "Prints the Headgate configuration to standard output, and a verdict with the directives that it did not"
-                    + " translate to standard error. If it cannot translate an access restriction, the affected routes deny every"
-                    + " request and the exit code is 1.",
+                    + " translate to standard error. If it cannot translate an access restriction, the affected"
+                    + " routes deny every request and the exit code is 1.",
             "Ingresses need no translation. For the format ingress, it prints what would work with run --kubernetes"
                     + " and what would not, and changes nothing."
         },

@@ -60,7 +60,8 @@ final class ActionReader {
         if (!section.has("split")) {
             section.conflict(
                     "persistence",
-                    "applies only to routes with split. To keep a client on one endpoint, set persistence on the pool.");
+                    "applies only to routes with split."
+                            + " To keep a client on one endpoint, set persistence on the pool.");
         }
         String kind = section.exactlyOne(ACTION_KEYS.stream()
                 .filter(key -> !(forwards && key.equals(FILES)))

@@ -32,7 +32,8 @@ final class EndpointIdentityTest {
                   access_log off;
                   client_body_temp_path .; proxy_temp_path .; fastcgi_temp_path .; uwsgi_temp_path .; scgi_temp_path .;
                   server {
-                    listen 127.0.0.1:OTHER_PORT ssl proxy_protocol; ssl_certificate api.pem; ssl_certificate_key api.key;
+                    listen 127.0.0.1:OTHER_PORT ssl proxy_protocol;
+                    ssl_certificate api.pem; ssl_certificate_key api.key;
                     location / { return 200 "to $proxy_protocol_server_port"; }
                   }
                 }

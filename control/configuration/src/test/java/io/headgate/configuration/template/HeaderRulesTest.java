@@ -99,7 +99,8 @@ final class HeaderRulesTest {
                 response:
                   replace:
                     - { name: set-cookie, regex: '$', with: "; Secure" }
-                    - { name: location, regex: '^http://app(?<rest>.*)', with: { template: "//${host}${capture.rest}" } }
+                    - { name: location, regex: '^http://app(?<rest>.*)',
+                        with: { template: "//${host}${capture.rest}" } }
                 """);
 
         Response response = bed.get(

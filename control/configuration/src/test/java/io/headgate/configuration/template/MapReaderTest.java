@@ -208,10 +208,12 @@ final class MapReaderTest {
                         auth: sso
                         pool: app
                         headers:
-                          request: { set: { x-map: { template: "${map.outer}" }, x-group: { template: "${capture.san}" } } }
+                          request: { set: { x-map: { template: "${map.outer}" },
+                              x-group: { template: "${capture.san}" } } }
                           rules:
                             - request: { add: { x-rule: { template: "${client-certificate.serial}" }, x-other: a } }
-                            - { match: { not: { client-certificate: { subject: CN=bob } } }, request: { set: { x-fixed: a } } }
+                            - { match: { not: { client-certificate: { subject: CN=bob } } },
+                                request: { set: { x-fixed: a } } }
                             - request: { set: { x-team: { template: "${map.team}" } } }
                 pools: { app: { forward-client-certificate: leaf, endpoints: ["127.0.0.1:9000"] } }
                 """).configuration();

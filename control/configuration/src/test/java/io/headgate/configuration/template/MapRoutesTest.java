@@ -98,7 +98,8 @@ final class MapRoutesTest {
     @Test
     void aMapCannotAddAQueryToARewrittenPathOrALineToAHeader() throws Exception {
         serve("""
-                path: { key: "${uri}", patterns: [{ regex: '/p/(.*)', value: { template: "/in/${1}" } }], default: "/a?b" }
+                path: { key: "${uri}",
+                    patterns: [{ regex: '/p/(.*)', value: { template: "/in/${1}" } }], default: "/a?b" }
                 same: { key: "${decoded-path}", patterns: [{ regex: '(.*)', value: { template: "${1}" } }] }
                 """, """
                 - pool: app
@@ -174,7 +175,8 @@ final class MapRoutesTest {
                 - match: { path: /condition, text: { template: "${map.early}", regex: x } }
                   respond: { status: 403 }
                 - pool: app
-                  headers: { response: { set: { x-b: { template: "${map.early}" }, x-c: { template: "${map.late}" } } } }
+                  headers: { response: { set: { x-b: { template: "${map.early}" },
+                      x-c: { template: "${map.late}" } } } }
                 """);
         String hard = "a".repeat(60);
 
@@ -186,7 +188,8 @@ final class MapRoutesTest {
     @Test
     void textFromTheClientIsEscapedForTheTypeOfABody() throws Exception {
         serve("""
-                name: { key: "${header.x-a}", entries: { "": <i>nobody</i> }, default: { template: "<b>${header.x-a}</b>" } }
+                name: { key: "${header.x-a}", entries: { "": <i>nobody</i> },
+                    default: { template: "<b>${header.x-a}</b>" } }
                 """, """
                 - match: { path: /html }
                   respond: { body: &body { template: "é ${map.name}\\n" }, content-type: text/html }

@@ -61,7 +61,8 @@ class QuotasTest {
         try (var testbed = new QuotaTestbed(Version.HTTP_2, directory)) {
             testbed.useMaps("t: { key: '${header.x-key}', entries: { a: acme, b: acme, c: other } }");
             testbed.serve(
-                    "api: { quota: 1/day, key: 'map:t', missing: skip, plan: 'map:t', plans: { acme: { quota: 3/day } } }",
+                    "api: { quota: 1/day, key: 'map:t', missing: skip,"
+                            + " plan: 'map:t', plans: { acme: { quota: 3/day } } }",
                     HOST);
 
             assertThat(testbed.admitted(2, "/", "x-key", "a")).isEqualTo(2);

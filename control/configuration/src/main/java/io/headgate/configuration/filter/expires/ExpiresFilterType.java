@@ -63,7 +63,8 @@ public final class ExpiresFilterType implements RouteFilterType<Expiry> {
     public String schema() {
         return """
                 {
-                  "description": "How long 2xx and 3xx responses may be cached: a duration, no-cache, max or a template.",
+                  "description": "How long 2xx and 3xx responses may be cached: a duration, no-cache, max or a \
+                template.",
                   "anyOf": [
                     { "$ref": "#/$defs/duration" }, { "enum": ["no-cache", "max"] }, { "$ref": "#/$defs/template" }
                   ]
