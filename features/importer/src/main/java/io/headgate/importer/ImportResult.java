@@ -10,6 +10,7 @@ import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.YamlNode;
 import io.headgate.configuration.yaml.YamlReader;
 import io.headgate.importer.output.OutputConfig;
+import io.headgate.importer.output.SourceComments;
 import io.headgate.importer.output.YamlWriter;
 import io.headgate.importer.source.Finding;
 import io.headgate.importer.source.Ledger;
@@ -62,17 +63,21 @@ public record ImportResult(String yaml, int directives, List<Finding> findings, 
         List<Finding> findings = ledger.findings();
         String names = sources.stream().map(Path::toString).collect(Collectors.joining(", "));
         var yaml = new StringBuilder(YamlWriter.comment("Imported from " + names + "."));
-        section(yaml, findings, Verdict.DENIED, "Access restrictions that were not translated (requests are denied):");
-        section(yaml, findings, Verdict.UNSUPPORTED, "Not translated:");
-        section(yaml, findings, Verdict.DIFFERS, "Translated with a difference:");
-        yaml.append('\n').append(YamlWriter.document(config.document()));
+        var wording = new SourceComments(sources.getFirst());
+        List<Finding> shown = findings.stream()
+                .map(it -> new Finding(wording.place(it.at()), it.directive(), it.verdict(), it.message()))
+                .toList();
+        section(yaml, shown, Verdict.DENIED, "Access restrictions that were not translated (requests are denied):");
+        section(yaml, shown, Verdict.UNSUPPORTED, "Not translated:");
+        section(yaml, shown, Verdict.DIFFERS, "Translated with a difference:");
+        yaml.append(YamlWriter.document(config.document(), wording));
         return new ImportResult(yaml.toString(), ledger.size(), findings, check(yaml.toString()));
     }
 
     private static void section(StringBuilder yaml, List<Finding> findings, Verdict verdict, String title) {
         Collection<List<Finding>> groups = ImportReport.grouped(findings, verdict);
         if (!groups.isEmpty()) {
-            yaml.append("#\n").append(YamlWriter.comment(title));
+            yaml.append(YamlWriter.comment(title));
         }
         for (List<Finding> group : groups) {
             Finding first = group.getFirst();

@@ -12,7 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A YAML mapping of the output, with the comments that go above it. Keys keep the order in which they were first put.
+ * A YAML mapping of the output, with its comments. Keys keep the order in which they were first put.
  * Confined to one import.
  *
  * <p>A value is a {@link String}, an {@link Integer}, a {@link Long}, a {@link Boolean}, a {@link Duration}, a {@link
@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class OutputMap {
     private final Map<String, Object> values = new LinkedHashMap<>();
     private final Set<String> comments = new LinkedHashSet<>();
+    private final Set<Ledger.Entry> sources = new LinkedHashSet<>();
 
     /** The keys that {@link #map} created, which are left out while their mappings are empty. */
     private final Set<String> implicit = new LinkedHashSet<>();
@@ -47,8 +48,7 @@ public final class OutputMap {
     public OutputMap putAll(OutputMap other) {
         other.entries().forEach(this::put);
         other.implicit.stream().filter(other::has).forEach(implicit::add);
-        comments.addAll(other.comments);
-        return this;
+        return commentsOf(other);
     }
 
     /** Appends to the list under a key, which is created if necessary. */
@@ -108,7 +108,23 @@ public final class OutputMap {
 
     /** Adds a comment with the file, line and text of the directive that this mapping comes from. */
     public OutputMap source(Ledger.Entry directive) {
-        return comment(directive.toString());
+        sources.add(directive);
+        return this;
+    }
+
+    /** Adds the comments and sources of another mapping. */
+    public OutputMap commentsOf(OutputMap other) {
+        comments.addAll(other.comments);
+        sources.addAll(other.sources);
+        return this;
+    }
+
+    Set<Ledger.Entry> sources() {
+        return sources;
+    }
+
+    boolean hasComments() {
+        return !comments.isEmpty() || !sources.isEmpty();
     }
 
     Set<String> comments() {
@@ -120,8 +136,7 @@ public final class OutputMap {
         var copy = new OutputMap();
         entries().forEach((key, value) -> copy.put(key, copyOf(value)));
         implicit.stream().filter(this::has).forEach(copy.implicit::add);
-        copy.comments.addAll(comments);
-        return copy;
+        return copy.commentsOf(this);
     }
 
     private static Object copyOf(Object value) {

@@ -6,96 +6,127 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Gives a long value that hosts or routes repeat a YAML anchor, and replaces its repetitions with aliases. Such values
- * come from the snippets that a source includes in many places. Confined to one document.
+ * Gives a value that a document repeats a YAML anchor, and replaces its repetitions with aliases. Such values come from
+ * the defaults of a source, and from the snippets that it includes in many places. Confined to one document.
  */
 final class SharedValues {
-    /** A shorter value fits on the line of its key, where it is easier to read than an alias. */
-    private static final int MIN_LENGTH = 100;
+    /** A value of this length is shared if it occurs twice. */
+    private static final int LONG = 100;
 
+    /** A shorter value is easier to read than an alias. One between the two lengths has to occur {@link #OFTEN}. */
+    private static final int SHORT = 50;
+
+    private static final int OFTEN = 3;
     private static final int MIN_ROUTES = 3;
+    private static final Set<String> SECTIONS = Set.of("listeners", "hosts", "pools");
 
-    /** Keys whose values tell one route from another, and stay in view. */
-    private static final Set<String> NEVER_SHARED = Set.of("match", "not", "all", "template", "redirect", "respond");
+    /** Keys whose values tell one route or pool from another, and stay in view. */
+    private static final Set<String> NEVER_SHARED =
+            Set.of("match", "not", "all", "template", "redirect", "respond", "endpoints");
+
+    /** Keys that do so too, but whose values can be too long to repeat. */
+    private static final Set<String> SHARED_IF_LONG =
+            Set.of("path", "text", "query", "rewrite", "internal-redirect", "found", "fallback", "location");
 
     /** The first occurrence of a value. */
     record Anchor(String name, Object value) {}
 
-    record Alias(String name) {}
+    /** @param comments has no keys */
+    record Alias(String name, OutputMap comments) {}
 
-    private final Map<String, Integer> uses = new HashMap<>();
-    private final Map<String, String> anchors = new HashMap<>();
+    /**
+     * A value that may be shared. Routes are equal only if they come from the same lines of the source.
+     *
+     * @param text the value in flow style
+     */
+    private record Candidate(String text, List<?> sources, int minUses) {}
+
+    private static final Candidate NONE = new Candidate("", List.of(), Integer.MAX_VALUE);
+
+    private final Map<Candidate, Integer> uses = new HashMap<>();
+    private final Map<Candidate, String> anchors = new HashMap<>();
     private final UniqueNames names = new UniqueNames();
 
     private SharedValues() {}
 
-    /** Returns a copy of {@code hosts} with anchors and aliases. */
-    static OutputMap in(OutputMap hosts) {
+    /** Returns a copy of a document with anchors and aliases. */
+    static OutputMap in(OutputMap document) {
         var shared = new SharedValues();
-        hosts.entries().values().forEach(shared::count);
-        OutputMap copy = withComments(hosts);
-        hosts.entries().forEach((name, host) -> copy.put(name, shared.replace(host)));
+        var copy = new OutputMap().putAll(document);
+        document.entries().forEach((section, value) -> {
+            if (SECTIONS.contains(section) && value instanceof OutputMap named) {
+                named.entries().values().forEach(entry -> shared.countWithin("", entry));
+                OutputMap replaced = new OutputMap().commentsOf(named);
+                named.entries().forEach((name, entry) -> replaced.put(name, shared.replaceWithin("", entry)));
+                copy.put(section, replaced);
+                shared.uses.clear();
+            }
+        });
         return copy;
     }
 
-    /** Returns the text by which equal values are found, or the empty string for a value that is not shared. */
-    private static String text(String key, Object value) {
-        if (NEVER_SHARED.contains(key)
-                || value instanceof String
-                || (!key.equals("routes") && YamlWriter.hasComments(value))) {
-            return "";
+    /** Returns the key under which the items of a list are considered, which is empty if they are not shared. */
+    private static String itemKey(String listKey) {
+        return listKey.equals("routes") ? "route" : "";
+    }
+
+    private static Candidate candidate(String key, Object value) {
+        if (key.isEmpty() || NEVER_SHARED.contains(key) || value instanceof String) {
+            return NONE;
         }
         String text = YamlWriter.flow(value);
         if (key.equals("routes") && value instanceof List<?> routes) {
-            // Hosts share their routes only if those come from the same lines of the source.
-            List<Object> sources = routes.stream()
-                    .map(route -> route instanceof OutputMap map ? map.comments() : route)
-                    .toList();
-            return routes.size() < MIN_ROUTES ? "" : text + sources;
+            List<?> sources = routes.stream().map(SharedValues::sources).toList();
+            return routes.size() < MIN_ROUTES ? NONE : new Candidate(text, sources, 2);
+        } else if (key.equals("route")) {
+            return text.length() < LONG ? NONE : new Candidate(text, sources(value), 2);
+        } else if (text.length() < (SHARED_IF_LONG.contains(key) ? LONG : SHORT) || YamlWriter.hasComments(value)) {
+            return NONE;
         }
-        return text.length() < MIN_LENGTH ? "" : text;
+        return new Candidate(text, List.of(), text.length() < LONG ? OFTEN : 2);
     }
 
-    private void count(Object value) {
-        if (value instanceof List<?> items) {
-            items.forEach(this::count);
-        } else if (value instanceof OutputMap map) {
-            map.entries().forEach((key, child) -> {
-                String text = text(key, child);
-                if (text.isEmpty() || uses.merge(text, 1, Integer::sum) == 1) {
-                    count(child);
-                }
-            });
+    private static List<?> sources(Object route) {
+        return route instanceof OutputMap map ? List.of(map.sources(), map.comments()) : List.of();
+    }
+
+    private void count(String key, Object value) {
+        Candidate candidate = candidate(key, value);
+        if (candidate.equals(NONE) || uses.merge(candidate, 1, Integer::sum) == 1) {
+            countWithin(key, value);
         }
     }
 
-    private Object replace(Object value) {
+    private void countWithin(String key, Object value) {
         if (value instanceof List<?> items) {
-            return items.stream().map(this::replace).toList();
+            items.forEach(item -> count(itemKey(key), item));
         } else if (value instanceof OutputMap map) {
-            OutputMap copy = withComments(map);
-            map.entries().forEach((key, child) -> copy.put(key, replace(key, child)));
+            map.entries().forEach(this::count);
+        }
+    }
+
+    private Object replaceWithin(String key, Object value) {
+        if (value instanceof List<?> items) {
+            return items.stream().map(item -> replace(itemKey(key), item)).toList();
+        } else if (value instanceof OutputMap map) {
+            OutputMap copy = new OutputMap().commentsOf(map);
+            map.entries().forEach((name, child) -> copy.put(name, replace(name, child)));
             return copy;
         }
         return value;
     }
 
     private Object replace(String key, Object value) {
-        String text = text(key, value);
-        String anchor = anchors.get(text);
+        Candidate candidate = candidate(key, value);
+        String anchor = anchors.get(candidate);
         if (anchor != null) {
-            return new Alias(anchor);
-        } else if (uses.getOrDefault(text, 0) < 2) {
-            return replace(value);
+            return new Alias(
+                    anchor, value instanceof OutputMap map ? new OutputMap().commentsOf(map) : new OutputMap());
+        } else if (uses.getOrDefault(candidate, 0) < candidate.minUses()) {
+            return replaceWithin(key, value);
         }
         String name = names.claim(key.replace('.', '-'));
-        anchors.put(text, name);
-        return new Anchor(name, replace(value));
-    }
-
-    private static OutputMap withComments(OutputMap map) {
-        var copy = new OutputMap();
-        map.comments().forEach(copy::comment);
-        return copy;
+        anchors.put(candidate, name);
+        return new Anchor(name, replaceWithin(key, value));
     }
 }

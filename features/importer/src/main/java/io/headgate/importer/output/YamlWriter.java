@@ -3,18 +3,31 @@ package io.headgate.importer.output;
 import io.headgate.importer.output.SharedValues.Alias;
 import io.headgate.importer.output.SharedValues.Anchor;
 import io.headgate.telemetry.DisplayText;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Writes YAML as a person would: flow style for what fits on a line, block style for the rest, and quotes only where
- * they are needed. No text from a source file can end a comment or a value. Stateless.
+ * Writes YAML as a person would: flow style for what fits on a line or a few, block style for the rest, comments at the
+ * end of a line that has room, and quotes only where they are needed. No text from a source file can end a comment or a
+ * value. Confined to one document.
  */
 public final class YamlWriter {
     private static final int COLUMNS = 120;
     private static final String INDENT = "  ";
+    private static final String TRAILING = "  # ";
+    private static final OutputMap NO_COMMENTS = new OutputMap();
+
+    /** A longer mapping is easier to read in block style. */
+    private static final int MAX_FLOW_LINES = 3;
+
+    /** A shorter document fits on a screen, and needs no empty lines between its sections. */
+    private static final int MIN_SPACED_LINES = 40;
 
     /** Text that means the same without quotes, in block and flow style. */
     private static final Pattern PLAIN =
@@ -23,123 +36,241 @@ public final class YamlWriter {
     /** Words that YAML 1.1 or 1.2 reads as a boolean or null. */
     private static final Pattern KEYWORD = Pattern.compile("(?i)true|false|null|yes|no|on|off|y|n");
 
-    private YamlWriter() {}
+    /** @param isOpen whether a comment at its end would be read as that of the mapping that is being written */
+    private record Line(String text, boolean isOpen) {}
 
-    /** Returns a document, with an empty line between its top-level keys. */
-    public static String document(OutputMap document) {
-        var out = new StringBuilder();
-        document.comments().forEach(text -> out.append(comment(text)));
-        document.entries().forEach((key, value) -> {
-            out.append(out.isEmpty() ? "" : "\n");
-            comments(out, "", value, "");
-            entry(
-                    out,
-                    "",
-                    "",
-                    key,
-                    key.equals("hosts") && value instanceof OutputMap hosts ? SharedValues.in(hosts) : value);
+    private final SourceComments wording;
+    private final List<Line> lines = new ArrayList<>();
+
+    private YamlWriter(SourceComments wording) {
+        this.wording = wording;
+    }
+
+    /** Returns the text of a document. */
+    public static String document(OutputMap document, SourceComments wording) {
+        var writer = new YamlWriter(wording);
+        document.comments().forEach(text -> writer.lines.addAll(commentLines("", text)));
+        Set<Integer> sections = new HashSet<>();
+        SharedValues.in(document).entries().forEach((key, value) -> {
+            sections.add(writer.lines.size());
+            writer.node(scalar(key) + ":", "", value, "");
         });
+        var out = new StringBuilder();
+        for (int i = 0; i < writer.lines.size(); i++) {
+            boolean isSpaced = writer.lines.size() >= MIN_SPACED_LINES && sections.contains(i);
+            out.append(isSpaced ? "\n" : "").append(writer.lines.get(i).text()).append('\n');
+        }
         return out.isEmpty() ? "{}\n" : out.toString();
     }
 
     /** Returns any text as comment lines. */
     public static String comment(String text) {
-        return comment("", text);
+        return commentLines("", text).stream().map(line -> line.text() + "\n").collect(Collectors.joining());
     }
 
-    private static String comment(String indent, String text) {
-        var out = new StringBuilder();
-        String rest = escaped(DisplayText.text(text));
+    private static List<Line> commentLines(String indent, String text) {
+        List<Line> lines = new ArrayList<>();
+        String rest = commentText(text);
         String start = indent + "# ";
         while (start.length() + rest.length() > COLUMNS) {
             int space = rest.lastIndexOf(' ', COLUMNS - start.length());
             if (space <= 0) {
                 break;
             }
-            out.append(start).append(rest, 0, space).append('\n');
+            lines.add(new Line(start + rest.substring(0, space), /* isOpen= */ false));
             rest = rest.substring(space + 1);
             start = indent + "#   ";
         }
-        return out.append(start).append(rest).append('\n').toString();
+        lines.add(new Line(start + rest, /* isOpen= */ false));
+        return lines;
     }
 
-    /** @param lead precedes the key: the indentation, which for the first key of a list item ends with a dash */
-    private static void entry(StringBuilder out, String lead, String indent, String key, Object written) {
-        Object value = written instanceof Anchor anchor ? anchor.value() : written;
+    private static String commentText(String text) {
+        return escaped(DisplayText.text(text));
+    }
 
-        String start = lead + scalar(key) + ":" + (written instanceof Anchor anchor ? " &" + anchor.name() : "");
-        if (isInline(start, value) && !(indent.isEmpty() && value instanceof OutputMap map && !map.isEmpty())) {
-            out.append(start).append(' ').append(flow(value)).append('\n');
-            return;
+    /**
+     * Writes the value of a key or an item of a list, with its comments.
+     *
+     * @param lead the start of the line, up to the key's colon or the item's dash
+     * @param indent the indentation of the key or the dash
+     * @param previous the value before it in the same mapping or list
+     */
+    private void node(String lead, String indent, Object written, Object previous) {
+        Object value = unwrapped(written);
+        String start = written instanceof Anchor anchor ? lead + " &" + anchor.name() : lead;
+        List<?> children = children(value);
+        List<OutputMap> commented = commentedWithin(value);
+        boolean isSection = indent.isEmpty() && children.stream().anyMatch(it -> unwrapped(it) instanceof OutputMap);
+        String line = start + " " + flow(value);
+        boolean fits = !isSection && line.length() <= COLUMNS;
+        OutputMap own = commentsOf(written);
+        int first = lines.size();
+        boolean isWrapped = false;
+        if (children.isEmpty() || (fits && commented.isEmpty())) {
+            lines.add(new Line(line, /* isOpen= */ true));
+        } else {
+            if (fits && commented.size() == 1 && isChain(value)) {
+                lines.add(new Line(line, /* isOpen= */ true));
+                if (trail(first, 1, new OutputMap().commentsOf(own).commentsOf(commented.getFirst()))) {
+                    return;
+                }
+                lines.removeLast();
+            }
+            block(start, indent, value);
+            isWrapped = commented.isEmpty() && !isSection && wrap(first, start, value);
         }
-        out.append(start).append('\n');
+        if (own.hasComments() && !trail(first, isWrapped ? MAX_FLOW_LINES : 2, own)) {
+            above(first, lead.substring(0, lead.length() - lead.stripLeading().length()), own, commentsOf(previous));
+        }
+    }
+
+    private void block(String start, String indent, Object value) {
         String inner = indent + INDENT;
+        String lead = inner;
+        if (start.equals(indent + "-") && value instanceof OutputMap) {
+            lead = start + " ";
+        } else {
+            lines.add(new Line(start, /* isOpen= */ true));
+        }
+        Object previous = "";
         if (value instanceof OutputMap map) {
-            block(out, inner, inner, map);
-        } else if (value instanceof List<?> items) {
-            Object previous = "";
-            for (Object item : items) {
-                comments(out, inner, item, previous);
-                item(out, inner, item);
+            for (Map.Entry<String, Object> entry : map.entries().entrySet()) {
+                node(lead + scalar(entry.getKey()) + ":", inner, entry.getValue(), previous);
+                previous = entry.getValue();
+                lead = inner;
+            }
+        } else {
+            for (Object item : children(value)) {
+                node(inner + "-", inner, item, previous);
                 previous = item;
             }
         }
     }
 
-    private static void item(StringBuilder out, String indent, Object item) {
-        if (item instanceof OutputMap map && !isInline(indent + "-", map)) {
-            block(out, indent + "- ", indent + INDENT, map);
+    /** Replaces the block that starts at a line with flow style, if that takes at most half as many lines. */
+    private boolean wrap(int first, String start, Object value) {
+        List<String> parts;
+        int most = (lines.size() - first) / 2;
+        if (value instanceof OutputMap map) {
+            parts = flowEntries(map).toList();
+            most = Math.min(most, MAX_FLOW_LINES);
+        } else if (children(value).stream().noneMatch(OutputMap.class::isInstance)) {
+            parts = children(value).stream().map(YamlWriter::flow).toList();
         } else {
-            out.append(indent).append("- ").append(flow(item)).append('\n');
+            return false;
         }
+        String opening = start + (value instanceof OutputMap ? " { " : " [");
+        String closing = value instanceof OutputMap ? " }" : "]";
+        List<String> wrapped = new ArrayList<>();
+        for (int i = 0; i < parts.size(); i++) {
+            String part = parts.get(i) + (i == parts.size() - 1 ? closing : ",");
+            if (opening.length() + part.length() > COLUMNS) {
+                return false;
+            } else if (i > 0 && wrapped.getLast().length() + 1 + part.length() <= COLUMNS) {
+                wrapped.add(wrapped.removeLast() + " " + part);
+            } else {
+                wrapped.add((i == 0 ? opening : " ".repeat(opening.length())) + part);
+            }
+        }
+        if (wrapped.size() <= most) {
+            lines.subList(first, lines.size()).clear();
+            wrapped.forEach(text -> lines.add(new Line(text, /* isOpen= */ true)));
+        }
+        return wrapped.size() <= most;
     }
 
-    private static void block(StringBuilder out, String firstLead, String indent, OutputMap map) {
-        String lead = firstLead;
-        Object previous = "";
-        for (Map.Entry<String, Object> entry : map.entries().entrySet()) {
-            comments(out, lead.endsWith("- ") ? indent.substring(INDENT.length()) : indent, entry.getValue(), previous);
-            entry(out, lead, indent, entry.getKey(), entry.getValue());
-            previous = entry.getValue();
-            lead = indent;
+    /** Appends comments to one of the first lines of their mapping, and returns whether one had room. */
+    private boolean trail(int first, int count, OutputMap comments) {
+        for (String text : wordings(comments)) {
+            for (int i = first; i < Math.min(lines.size(), first + count); i++) {
+                String line = lines.get(i).text() + TRAILING + commentText(text);
+                if (lines.get(i).isOpen() && line.length() <= COLUMNS) {
+                    lines.set(i, new Line(line, /* isOpen= */ true));
+                    close(first);
+                    return true;
+                }
+            }
         }
+        return false;
     }
 
-    /** Writes the comments of a value, unless those of the value before it are the same. */
-    private static void comments(StringBuilder out, String indent, Object value, Object previous) {
-        if (value instanceof OutputMap map
-                && !(previous instanceof OutputMap other && other.comments().equals(map.comments()))) {
-            map.comments().forEach(text -> out.append(comment(indent, text)));
+    /** Only references to the source can be shortened. A comment that has both kinds goes above its mapping. */
+    private List<String> wordings(OutputMap comments) {
+        if (comments.comments().isEmpty()) {
+            return wording.wordings(List.copyOf(comments.sources()));
         }
+        return comments.sources().isEmpty() ? List.of(String.join(" ", comments.comments())) : List.of();
     }
 
-    private static boolean isInline(String start, Object value) {
+    /** Writes comments above their mapping, unless they only repeat the sources of the value before it. */
+    private void above(int first, String indent, OutputMap comments, OutputMap previous) {
+        List<Line> added = new ArrayList<>();
+        if (!comments.sources().isEmpty() && !comments.sources().equals(previous.sources())) {
+            List<String> wordings = wording.wordings(List.copyOf(comments.sources()));
+            List<Line> whole = commentLines(indent, wordings.getFirst());
+            added.addAll(whole.size() == 1 ? whole : commentLines(indent, wordings.get(1)));
+        }
+        comments.comments().forEach(text -> added.addAll(commentLines(indent, text)));
+        lines.addAll(first, added);
+        close(first);
+    }
+
+    private void close(int first) {
+        lines.subList(first, lines.size()).replaceAll(line -> new Line(line.text(), /* isOpen= */ false));
+    }
+
+    /** Whether the comment within a value is in no list with further items, to which it would seem to apply too. */
+    private static boolean isChain(Object value) {
         List<?> children = children(value);
-        return children.isEmpty()
-                || (children.stream().noneMatch(YamlWriter::hasComments)
-                        && start.length() + 1 + flow(value).length() <= COLUMNS);
+        return !(unwrapped(value) instanceof List<?> && children.size() > 1)
+                && children.stream().filter(YamlWriter::hasComments).allMatch(YamlWriter::isChain);
     }
 
     static boolean hasComments(Object value) {
-        return (value instanceof OutputMap map && !map.comments().isEmpty())
-                || children(value).stream().anyMatch(YamlWriter::hasComments);
+        return commentsOf(value).hasComments() || children(value).stream().anyMatch(YamlWriter::hasComments);
+    }
+
+    /** Returns the mappings with comments below a value. */
+    private static List<OutputMap> commentedWithin(Object value) {
+        List<OutputMap> found = new ArrayList<>();
+        for (Object child : children(value)) {
+            if (commentsOf(child).hasComments()) {
+                found.add(commentsOf(child));
+            }
+            found.addAll(commentedWithin(child));
+        }
+        return found;
+    }
+
+    private static OutputMap commentsOf(Object value) {
+        return switch (unwrapped(value)) {
+            case OutputMap map -> map;
+            case Alias alias -> alias.comments();
+            default -> NO_COMMENTS;
+        };
+    }
+
+    private static Object unwrapped(Object value) {
+        return value instanceof Anchor anchor ? anchor.value() : value;
     }
 
     private static List<?> children(Object value) {
-        return switch (value) {
+        return switch (unwrapped(value)) {
             case OutputMap map -> List.copyOf(map.entries().values());
             case List<?> items -> items;
             default -> List.of();
         };
     }
 
+    private static Stream<String> flowEntries(OutputMap map) {
+        return map.entries().entrySet().stream().map(entry -> scalar(entry.getKey()) + ": " + flow(entry.getValue()));
+    }
+
     static String flow(Object value) {
         return switch (value) {
             case OutputMap map when map.isEmpty() -> "{}";
-            case OutputMap map ->
-                map.entries().entrySet().stream()
-                        .map(entry -> scalar(entry.getKey()) + ": " + flow(entry.getValue()))
-                        .collect(Collectors.joining(", ", "{ ", " }"));
+            case OutputMap map -> flowEntries(map).collect(Collectors.joining(", ", "{ ", " }"));
             case List<?> items -> items.stream().map(YamlWriter::flow).collect(Collectors.joining(", ", "[", "]"));
             case String text -> scalar(text);
             case Anchor anchor -> "&" + anchor.name() + " " + flow(anchor.value());

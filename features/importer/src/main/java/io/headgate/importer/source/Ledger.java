@@ -68,6 +68,11 @@ public final class Ledger {
             return at;
         }
 
+        /** Returns the directive as the report shows it. */
+        public String text() {
+            return text;
+        }
+
         public boolean hasVerdict() {
             return verdict != null;
         }

@@ -358,7 +358,7 @@ final class HaproxyImporterTest {
                 .containsOnlyOnce("pool: b0")
                 .containsOnlyOnce("pool: b1")
                 .containsOnlyOnce("h1999.test");
-        assertThat(imported.result().yaml()).contains("does not exist, so");
+        assertThat(imported.result().yaml()).contains("hosts.map does not exist,");
     }
 
     @ParameterizedTest

@@ -34,7 +34,7 @@ final class NginxContentTest {
     private String output(String server) throws IOException {
         return imported("server { " + server + " }")
                 .yaml()
-                .replaceAll("(?m)^ *#.*", "")
+                .replaceAll("(?m)(^ *|  )#.*", "")
                 .replaceAll("\\s+", " ");
     }
 

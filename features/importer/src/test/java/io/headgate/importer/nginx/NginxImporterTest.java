@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,13 +51,15 @@ final class NginxImporterTest {
 
     /** Returns the output on one line, without comments. */
     private static String output(ImportResult result) {
-        return result.yaml().replaceAll("(?m)^ *#.*", "").replaceAll("\\s+", " ");
+        return result.yaml().replaceAll("(?m)(^ *|  )#.*", "").replaceAll("\\s+", " ");
     }
 
     /** Returns the route whose comment names a location. */
     private static String route(ImportResult result, String location) {
-        return result.yaml()
-                .replaceFirst("(?s).*?: location " + location + "\n.*?\n?      - (.*?)(\n      #|\n\n|$).*", "$1");
+        return Stream.of(result.yaml().split("(?m)(?<!^ {6}#.{0,120})\n(?= {0,6}\\S)"))
+                .filter(route -> route.matches("(?s) .*: location " + location + "([;\n].*)?"))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError(result.yaml()));
     }
 
     private static List<String> reported(ImportResult result, Verdict verdict) {
@@ -83,27 +86,16 @@ final class NginxImporterTest {
         assertThat(result.yaml().replace(directory + "/", "").replaceAll("\n#   ", " "))
                 .isEqualTo("""
                 # Imported from nginx.conf.
-
                 listeners:
-                  # nginx.conf:1: server
-                  http: { bind: "0.0.0.0:80", timeouts: { head: 1m, idle: 75s, body: 1m }, header-underscores: drop }
-
+                  http: { bind: "0.0.0.0:80", timeouts: { head: 1m, idle: 75s, body: 1m }, header-underscores: drop }  # nginx.conf:1
                 hosts:
-                  # nginx.conf:1: server
-                  app.example.com:
+                  app.example.com:  # nginx.conf:1: server
                     aliases: ["*"]
                     headers: { response: { remove: [x-accel-buffering, x-accel-charset, x-accel-expires, x-accel-limit-rate] } }
-                    routes:
-                      # nginx.conf:4: location /
-                      - { pool: localhost-3000, buffer: true, max-body: 1MiB }
-
+                    routes: [{ pool: localhost-3000, buffer: true, max-body: 1MiB }]  # nginx.conf:4: location /
                 pools:
-                  # nginx.conf:5: proxy_pass http://127.0.0.1:3000
-                  localhost-3000: { timeouts: { connect: 1m }, endpoints: ["127.0.0.1:3000"] }
-
-                access-log:
-                  path: "-"
-                  format: combined
+                  localhost-3000: { timeouts: { connect: 1m }, endpoints: ["127.0.0.1:3000"] }  # nginx.conf:5
+                access-log: { path: "-", format: combined }
                 """);
         assertThat(result.isSuccess()).isTrue();
     }
@@ -264,7 +256,7 @@ final class NginxImporterTest {
         assertThat(output(result))
                 .contains(
                         "auth: oauth2-auth",
-                        "path: /oauth2/auth host: { template: \"${host}\" } responses: status",
+                        "path: /oauth2/auth, host: { template: \"${host}\" }, responses: status",
                         "client-headers: [set-cookie]",
                         "x-user: { template: \"${auth.claim.x-auth-request-user}\" }",
                         "status: [401], internal-redirect:");
@@ -535,8 +527,8 @@ final class NginxImporterTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            proxy_read_timeout 2h;                               | per-try-timeout: 2h tunnel-timeout: 2h
-            proxy_read_timeout 7d;                               | per-try-timeout: none tunnel-timeout: none
+            proxy_read_timeout 2h;                               | per-try-timeout: 2h, tunnel-timeout: 2h
+            proxy_read_timeout 7d;                               | per-try-timeout: none, tunnel-timeout: none
             proxy_connect_timeout 1m30s;                         | connect: 90s
             proxy_next_upstream off;                             | retries: 0
             proxy_next_upstream error http_503;                  | attempts: 2, "on": [connect-failure, reset, 503]

@@ -34,7 +34,7 @@ final class NginxMapsTest {
 
     /** Returns the output on one line, without comments. */
     private static String output(ImportResult result) {
-        return result.yaml().replaceAll("(?m)^ *#.*", "").replaceAll("\\s+", " ");
+        return result.yaml().replaceAll("(?m)(^ *|  )#.*", "").replaceAll("\\s+", " ");
     }
 
     private static List<String> reported(ImportResult result, Verdict verdict) {

@@ -32,7 +32,7 @@ final class NginxOperationTest {
 
     /** Returns the output on one line, without comments, braces and commas. */
     private String output(String text) throws IOException {
-        return imported(text).yaml().replaceAll("(?m)^ *#.*|\\{ | }|,", "").replaceAll("\\s+", " ");
+        return imported(text).yaml().replaceAll("(?m)(^ *|  )#.*|\\{ | }|,", "").replaceAll("\\s+", " ");
     }
 
     private List<String> reported(String text, Verdict verdict) throws IOException {

@@ -3,6 +3,7 @@ package io.headgate.importer.nginx;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.headgate.importer.output.SourceComments;
 import io.headgate.importer.output.YamlWriter;
 import io.headgate.importer.source.Ledger;
 import io.headgate.importer.source.SourceFiles;
@@ -88,13 +89,14 @@ final class NginxScaleTest {
         Path file = Files.writeString(directory.resolve("nginx.conf"), text);
         var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();
-        String yaml = YamlWriter.document(new NginxImporter()
-                .translate(file, new SourceFiles(), new Ledger())
-                .document());
+        String yaml = YamlWriter.document(
+                new NginxImporter()
+                        .translate(file, new SourceFiles(), new Ledger())
+                        .document(),
+                new SourceComments(file));
         return new Cost(
                 threads.getCurrentThreadAllocatedBytes() - before,
                 text.lines().count(),
-                // How a comment wraps depends on the name of the temporary directory.
-                yaml.lines().filter(line -> !line.strip().startsWith("#   ")).count());
+                yaml.lines().count());
     }
 }

@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.YamlReader;
 import io.headgate.configuration.yaml.YamlValue;
+import io.headgate.importer.source.Ledger;
+import io.headgate.importer.source.SourceLine;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,7 +45,7 @@ final class YamlWriterTest {
             })
     void anyTextStaysTextInKeysValuesAndComments(String text) {
         OutputMap inner = OutputMap.of("k" + text, text).comment(text);
-        String yaml = YamlWriter.document(OutputMap.of("list", List.of(inner)));
+        String yaml = YamlWriter.document(OutputMap.of("list", List.of(inner)), new SourceComments(Path.of("test")));
 
         var problems = new ProblemCollector();
         var root = new YamlValue(Objects.requireNonNull(YamlReader.read("test", yaml, problems), yaml), "", problems);
@@ -51,6 +55,42 @@ final class YamlWriterTest {
         assertThat(entry.name()).isEqualTo("k" + text);
         assertThat(entry.value().isWord(text)).as(yaml).isTrue();
         assertThat(yaml).matches("[ -~\n]*");
+    }
+
+    @Test
+    void aSourceIsShortenedToFitItsLineAndMovesAboveAFullOne() {
+        var ledger = new Ledger();
+        var host = new OutputMap();
+        for (int length : List.of(1, 85, 100)) {
+            Ledger.Entry source =
+                    ledger.enter(new SourceLine(Path.of("etc", "a.conf").toString(), length), "location /a");
+            host.add("routes", OutputMap.of("pool", "p".repeat(length)).source(source));
+        }
+
+        String yaml = YamlWriter.document(host, new SourceComments(Path.of("etc", "main.conf")));
+
+        assertThat(yaml.replaceAll("p{2,}", "p")).isEqualTo("""
+                routes:
+                  - { pool: p }  # a.conf:1: location /a
+                  - { pool: p }  # a.conf:85
+                  # a.conf:100: location /a
+                  - { pool: p }
+                """);
+    }
+
+    @Test
+    void aRepeatedRouteIsWrittenOnceAndALongListFillsItsLines() {
+        List<String> names = IntStream.range(10, 40).mapToObj(i -> "name-" + i).toList();
+        OutputMap route = OutputMap.of("listeners", names);
+        var document = new OutputMap();
+        document.map("hosts").map("a").add("routes", route);
+        document.map("hosts").map("b").add("routes", route).add("routes", OutputMap.of("drop", true));
+
+        String yaml = YamlWriter.document(document, new SourceComments(Path.of("test")));
+
+        assertThat(yaml).containsOnlyOnce("name-39").contains("b: { routes: [*route, { drop: true }] }");
+        assertThat(yaml.lines()).hasSizeLessThan(10).allMatch(line -> line.length() <= 120);
+        assertThat(YamlReader.read("test", yaml, new ProblemCollector())).isNotNull();
     }
 
     @Test

@@ -36,7 +36,7 @@ final class RateLimitImporterTest {
 
     /** Returns the output on one line, without comments and quotes. */
     private static String output(ImportResult result) {
-        return result.yaml().replaceAll("(?m)^ *#.*|\"", "").replaceAll("\\s+", " ");
+        return result.yaml().replaceAll("(?m)(^ *|  )#.*|\"", "").replaceAll("\\s+", " ");
     }
 
     private static String domain(String name, String rateLimit) {
