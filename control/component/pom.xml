@@ -23,7 +23,6 @@
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-handover</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-member</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-pki</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-process</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-proxy</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-replica</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-store</artifactId></dependency>

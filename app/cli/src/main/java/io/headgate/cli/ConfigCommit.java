@@ -1,5 +1,6 @@
 package io.headgate.cli;
 
+import io.headgate.base.HostName;
 import io.headgate.configuration.objects.ConfigDiff;
 import io.headgate.configuration.objects.ConfigFiles;
 import io.headgate.configuration.yaml.DurationBounds;
@@ -12,7 +13,6 @@ import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.membership.NodeRegistry;
 import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.membership.RolloutStatus;
-import io.headgate.process.HostName;
 import io.headgate.store.Store;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,6 +2,7 @@ package io.headgate.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.base.HostName;
 import io.headgate.component.config.NodeFile;
 import io.headgate.configuration.file.AllowedDirectories;
 import io.headgate.configuration.objects.ConfigObjects;
@@ -11,7 +12,6 @@ import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.configuration.yaml.YamlReader;
 import io.headgate.etcd.EtcdLogin;
 import io.headgate.fleet.secrets.SealingKeys;
-import io.headgate.process.HostName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.headgate.node.accesslog;
 
+import io.headgate.base.HostName;
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.component.NodeComponent.Change;
 import io.headgate.configuration.model.AccessLogConfig;
@@ -7,14 +8,11 @@ import io.headgate.configuration.model.AccessLogConfig.Destination;
 import io.headgate.configuration.model.AccessLogConfig.Log;
 import io.headgate.configuration.model.AccessLogConfig.SyslogOptions;
 import io.headgate.node.status.AccessLogDestinationRow;
-import io.headgate.process.HostName;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.accesslog.AccessLogPlan;
 import io.headgate.proxy.accesslog.AccessLogPlan.HostLogs;
 import io.headgate.proxy.accesslog.AccessLogPlan.SyslogHeader;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -22,7 +20,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -150,16 +147,9 @@ public final class OpenLogs {
         return compiled;
     }
 
-    /** Returns the kernel's host name in lower case, as nginx does. It need not resolve. */
     private String hostName() {
         if (hostName == null) {
-            String name;
-            try {
-                name = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
-            } catch (IOException _) {
-                name = HostName.local();
-            }
-            hostName = name.toLowerCase(Locale.ROOT);
+            hostName = HostName.ofKernel();
         }
         return hostName;
     }

@@ -1,5 +1,6 @@
 package io.headgate.node.tables;
 
+import io.headgate.base.HostName;
 import io.headgate.component.NodeComponent;
 import io.headgate.component.NodeContext;
 import io.headgate.component.config.NodeFile;
@@ -17,7 +18,6 @@ import io.headgate.pgwire.CancelKey;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.pki.JdkClientTls;
 import io.headgate.pki.TrustedCas;
-import io.headgate.process.HostName;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.session.SqlEngine;
 import io.headgate.sql.spi.SqlEnvironment;

@@ -1,6 +1,7 @@
 package io.headgate.component.config;
 
 import io.headgate.admin.CertificateExpiry;
+import io.headgate.base.HostName;
 import io.headgate.configuration.file.AllowedDirectories;
 import io.headgate.configuration.file.ExposurePolicy;
 import io.headgate.configuration.model.AdminConfig;
@@ -39,7 +40,6 @@ import io.headgate.member.StoreEndpoint;
 import io.headgate.member.TlsFiles;
 import io.headgate.pki.PemFile;
 import io.headgate.pki.TrustedCas;
-import io.headgate.process.HostName;
 import io.headgate.replica.HistoryRetention;
 import io.headgate.store.Limits;
 import java.io.IOException;

@@ -19,9 +19,10 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** A request that is only matched against routes. It has no client certificate. Confined to one thread. */
+/** A request that is only matched against routes. It has no TLS session. Confined to one thread. */
 record SampleRequest(
         RequestHead head, RequestOrigin origin, InetSocketAddress peerAddress, InetSocketAddress listenerAddress)
         implements MatchContext, RequestDetails {
@@ -73,6 +74,11 @@ record SampleRequest(
     @Override
     public byte[] address() {
         return origin.address();
+    }
+
+    @Override
+    public @Nullable SSLSession tlsSession() {
+        return null;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.headgate.configuration.template;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.base.HostName;
 import io.headgate.configuration.template.EchoTestbed.Response;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -63,6 +64,28 @@ final class TemplateRoutesTest {
         assertThat(second.header("got-x-named")).isEqualTo("1 2 3 $");
         assertThat(second.header("got-x-numbers")).matches(bed.securePort() + " \\d+ \\d{10}\\.\\d{3}");
         assertThat(second.header("x-id")).isEqualTo(second.header("got-x-request-id"));
+    }
+
+    @Test
+    void headersCanDescribeTheMachineTheConnectionAndTheAttempt() throws Exception {
+        serve("""
+                - { match: { path: /local }, respond: { body: { template: "${time-local} ${time-iso}" } },
+                    headers: { response: { set: { x-endpoint: { template: "at ${endpoint}." } } } } }
+                - pool: app
+                  headers:
+                    request: { set: { x-tls: { template: "${hostname} ${tls-version} ${tls-cipher}." } } }
+                    response: { set: { x-endpoint: { template: "at ${endpoint} after ${duration}" } } }
+                """);
+
+        Response secure = bed.getSecurely("/");
+        assertThat(secure.header("got-x-tls")).startsWith(HostName.ofKernel() + " TLSv1.3 TLS_");
+        assertThat(secure.header("x-endpoint")).matches("at 127\\.0\\.0\\.1:\\d+ after \\d+\\.\\d{3}");
+        assertThat(bed.get("a", "/").header("got-x-tls")).isEqualTo(HostName.ofKernel() + "  .");
+
+        Response local = bed.get("a", "/local");
+        assertThat(local.header("x-endpoint")).isEqualTo("at .");
+        assertThat(local.body())
+                .matches("\\d\\d/[A-Z][a-z]{2}/\\d{4}(:\\d\\d){3} [+-]\\d{4} [-\\d]{10}T[:\\d]{8}[+-]\\d\\d:\\d\\d");
     }
 
     @Test

@@ -5,7 +5,7 @@ maps:
   b: { key: "${host}", default: { template: "${map.a}" } }
   late: { key: "${status}", entries: { "200": soon } }
   later: { key: "${map.late}" }
-  logged: { key: "${duration}" }
+  logged: { key: "${listener}" }
   user: { key: "${auth.user}" }
   path: { key: "${path}" }
   cased: { key: host, ignore-case: true, entries: { a: 1, A: 2, b: [] } }
@@ -71,7 +71,7 @@ pools:
 #> 37:37 hosts.*.routes[7].headers.request.set.x-a.template: reads the client's x-user, which any client can forge, and not the one that authentication sets. Use ${auth.user} or ${auth.claim.NAME}.
 #> 38:25 hosts.*.routes[7].headers.request.replace[0].name: Headgate generates x-forwarded-for after all edits. Use set.
 #> 38:76 hosts.*.routes[7].headers.request.replace[0].with.template: unknown group 1. Groups come only from a regex beside the value.
-#> 39:47 hosts.*.routes[7].headers.response.set.x-a.template: ${duration}, which ${map.logged} uses, is available only in access logs
+#> 39:47 hosts.*.routes[7].headers.response.set.x-a.template: ${listener}, which ${map.logged} uses, is available only in access logs
 #> 41:44 hosts.*.routes[7].headers.rules[0].match.text.template: ${status} is not known before the response. It is available in response and success headers, in the match of a header rule without request, in expires and in access logs.
 #> 42:17 hosts.*.routes[7].headers.rules[1].match: a rule cannot test mark. Put the rule into the route that has the mark.
 #> 43:15 hosts.*.routes[7].headers.rules[2]: a required key is missing (expected: one of request, response, success)

@@ -545,7 +545,7 @@ public final class LoggedRequest implements LateValues {
 
     /** Returns a value for a map, unescaped. */
     @Override
-    public String logged(Variable variable) {
+    public String other(Variable variable) {
         if (variable == Variable.REQUEST_LINE) {
             return start(REQUEST_LINE) < 0 ? "" : text(saved.bytes(), start(REQUEST_LINE), end(REQUEST_LINE));
         }

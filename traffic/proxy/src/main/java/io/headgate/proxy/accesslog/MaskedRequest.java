@@ -10,6 +10,7 @@ import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.RequestOrigin;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** A request as the variables of log templates see it: without the values of secret parameters. */
@@ -59,6 +60,11 @@ record MaskedRequest(RequestHead head, LoggedConnection connection, String proto
     @Override
     public InetSocketAddress listenerAddress() {
         return connection.local();
+    }
+
+    @Override
+    public @Nullable SSLSession tlsSession() {
+        return connection.tlsSession();
     }
 
     @Override

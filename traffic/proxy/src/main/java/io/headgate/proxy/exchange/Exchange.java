@@ -330,7 +330,7 @@ public final class Exchange {
             status = localStatus;
             ExchangeListener listener = listener();
             if (listener != null) {
-                ResponsePhase phase = worker.responsePhase();
+                ResponsePhase phase = nextResponsePhase();
                 phase.run(listener, LocalResponse.empty(localStatus, abortReason), responseEdits, _ -> false);
                 responseEdits = phase.edits();
             }
@@ -387,9 +387,13 @@ public final class Exchange {
         if (listener == null) {
             send(response);
         } else {
-            worker.responsePhase().run(listener, response, responseEdits, request);
+            nextResponsePhase().run(listener, response, responseEdits, request);
             replaceResponse();
         }
+    }
+
+    private ResponsePhase nextResponsePhase() {
+        return worker.responsePhase().of(forwarder.selector().last(), startNanos);
     }
 
     /** Sends the local response, or follows the redirect, with which the response phase has ended. */
@@ -462,7 +466,7 @@ public final class Exchange {
             return head;
         }
         long length = end ? bodyLength : responseFraming == BodyFraming.LENGTH ? head.contentLength() : -1;
-        ResponsePhase phase = worker.responsePhase();
+        ResponsePhase phase = nextResponsePhase();
         phase.run(listener, head, length, fromEndpoint, responseEdits, request);
         if (phase.redirect() != null || phase.local() != null) {
             return null;

@@ -3,6 +3,7 @@ package io.headgate.proxy.filter;
 import io.headgate.http.RequestHead;
 import io.headgate.proxy.message.RequestOrigin;
 import java.net.InetSocketAddress;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** The facts about a request that are known before it has a route. */
@@ -21,6 +22,10 @@ public interface RequestDetails {
 
     /** Returns the address and port on which the listener accepted the connection. */
     InetSocketAddress listenerAddress();
+
+    /** Returns null if the client's connection has no TLS. */
+    @Nullable
+    SSLSession tlsSession();
 
     /** Returns the client's verified certificate chain; null if it sent none, or if the host asks for none. */
     @Nullable

@@ -13,6 +13,13 @@ public interface ResponseContext {
 
     boolean isFromEndpoint();
 
+    /** Returns the endpoint of the last attempt, as logs name it; null if there was none. */
+    @Nullable
+    String endpoint();
+
+    /** Returns the time since the request's head arrived. */
+    long elapsedNanos();
+
     /** Returns the reason of a {@code LocalResponse}, such as {@code no-endpoint}; null for any other response. */
     @Nullable
     String reason();

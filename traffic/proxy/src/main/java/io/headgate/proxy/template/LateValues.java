@@ -3,6 +3,7 @@ package io.headgate.proxy.template;
 import io.headgate.proxy.filter.AuthenticatedUser;
 import io.headgate.proxy.filter.ResponseContext;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The values that are unknown when a request arrives. Texts have one character for each byte, and are never null. */
@@ -20,10 +21,8 @@ public interface LateValues {
         return "";
     }
 
-    /** Returns the value of another variable of the phase {@link Template.Phase#LOG}. */
-    default String logged(Variable variable) {
-        return "";
-    }
+    /** Returns the value of another variable that the request does not have. */
+    String other(Variable variable);
 
     /** Describes a response as it was before the route's edits. Valid as long as {@code response} is. */
     static LateValues of(ResponseContext response, @Nullable AuthenticatedUser user) {
@@ -43,6 +42,15 @@ public interface LateValues {
                 String type = name.equals("content-type") ? response.contentType() : null;
                 boolean isLength = name.equals("content-length") && response.bodyLength() >= 0;
                 return type != null ? type : isLength ? Long.toString(response.bodyLength()) : "";
+            }
+
+            @Override
+            public String other(Variable variable) {
+                return switch (variable) {
+                    case ENDPOINT -> Objects.requireNonNullElse(response.endpoint(), "");
+                    case DURATION -> VariableValues.seconds(response.elapsedNanos() / 1_000_000);
+                    default -> "";
+                };
             }
 
             @Override

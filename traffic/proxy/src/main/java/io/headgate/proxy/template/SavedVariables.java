@@ -38,7 +38,7 @@ public final class SavedVariables {
             case STATUS -> Integer.toString(late.status());
             case RESPONSE_HEADER -> late.responseHeader(reference.argument());
             case ENDPOINT_HEADER -> late.endpointHeader(reference.argument());
-            default -> late.logged(variable);
+            default -> late.other(variable);
         };
     }
 }

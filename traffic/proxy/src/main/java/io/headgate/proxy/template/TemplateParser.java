@@ -81,6 +81,9 @@ final class TemplateParser {
                 return withArgument(variable, name.substring(variable.spelling().length()));
             }
             if (!name.isEmpty() && name.equals(variable.spelling())) {
+                if (variable.isOfMachine()) {
+                    var _ = MachineValues.of(variable);
+                }
                 return new Reference(variable, "");
             }
         }

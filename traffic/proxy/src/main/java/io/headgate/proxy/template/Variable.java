@@ -25,6 +25,11 @@ public enum Variable {
     REST("rest", Content.PATH),
     REQUEST_ID("request-id", Content.TEXT),
     TIME("time", Content.TOKEN),
+    TIME_LOCAL("time-local", Content.TEXT),
+    TIME_ISO("time-iso", Content.TEXT),
+    HOSTNAME("hostname", Content.TEXT),
+    TLS_VERSION("tls-version", Content.TEXT),
+    TLS_CIPHER("tls-cipher", Content.TEXT),
     CERTIFICATE_VERIFY("client-certificate.verify", Content.TEXT),
     CERTIFICATE_SUBJECT("client-certificate.subject", Content.TEXT),
     CERTIFICATE_COMMON_NAME("client-certificate.common-name", Content.TEXT),
@@ -45,22 +50,18 @@ public enum Variable {
     MAP("map.", Content.TEXT),
     STATUS("status", Phase.RESPONSE),
     RESPONSE_HEADER("response-header.", Phase.RESPONSE),
+    ENDPOINT("endpoint", Phase.RESPONSE),
+    DURATION("duration", Phase.RESPONSE),
     REQUEST_LINE("request-line", Phase.LOG),
-    TIME_LOCAL("time-local", Phase.LOG),
-    TIME_ISO("time-iso", Phase.LOG),
     REQUEST_BYTES("request-bytes", Phase.LOG),
     RESPONSE_BYTES("response-bytes", Phase.LOG),
-    DURATION("duration", Phase.LOG),
     LISTENER("listener", Phase.LOG),
     ROUTE("route", Phase.LOG),
     POOL("pool", Phase.LOG),
-    ENDPOINT("endpoint", Phase.LOG),
     ENDPOINT_STATUS("endpoint-status", Phase.LOG),
     ENDPOINT_HEADER("endpoint-header.", Phase.LOG),
     ENDPOINT_DURATION("endpoint-duration", Phase.LOG),
     FIRST_BYTE("first-byte", Phase.LOG),
-    TLS_VERSION("tls-version", Phase.LOG),
-    TLS_CIPHER("tls-cipher", Phase.LOG),
     /** {@code 1} to {@code 9}, which have no common spelling. */
     GROUP("", Content.PATH);
 
@@ -135,9 +136,14 @@ public enum Variable {
      */
     public boolean needsRoute() {
         return switch (this) {
-            case PATH, ESCAPED_PATH, REST, REQUEST_ID, TIME, USER, CLAIM, NAMED_GROUP, GROUP -> true;
+            case PATH, ESCAPED_PATH, REST, REQUEST_ID, TIME, TIME_LOCAL, TIME_ISO, USER, CLAIM, NAMED_GROUP, GROUP ->
+                true;
             default -> false;
         };
+    }
+
+    boolean isOfMachine() {
+        return this == HOSTNAME || this == TIME_LOCAL || this == TIME_ISO;
     }
 
     public boolean isOfUser() {

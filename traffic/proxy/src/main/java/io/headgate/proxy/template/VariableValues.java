@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** The unescaped values of the variables for one request. Confined to one call of a filter. */
@@ -89,6 +90,9 @@ final class VariableValues {
             case REST -> routed == null ? "" : routed.matchedPath().rest(routed.path());
             case REQUEST_ID -> routed == null ? requestId.get() : routed.requestId();
             case TIME -> seconds(System.currentTimeMillis());
+            case TIME_LOCAL, TIME_ISO, HOSTNAME -> MachineValues.of(reference.variable());
+            case TLS_VERSION -> tls(SSLSession::getProtocol);
+            case TLS_CIPHER -> tls(SSLSession::getCipherSuite);
             case CERTIFICATE_VERIFY -> request.clientIdentity() == null ? "NONE" : "SUCCESS";
             case CERTIFICATE_SUBJECT -> certificate(CertificateText::subject);
             case CERTIFICATE_COMMON_NAME -> certificate(CertificateText::commonName);
@@ -116,6 +120,11 @@ final class VariableValues {
         return reference.variable() == Variable.USER
                 ? AuthenticatedUser.headerValue(user.name())
                 : user.claimHeader(reference.argument());
+    }
+
+    private String tls(Function<SSLSession, String> part) {
+        SSLSession session = request.tlsSession();
+        return session == null ? "" : part.apply(session);
     }
 
     private String certificate(Function<CertificateText, String> form) {
@@ -173,7 +182,7 @@ final class VariableValues {
         return head.queryStart() < 0 ? "" : text(head.queryStart(), head.queryEnd());
     }
 
-    private static String seconds(long millis) {
+    static String seconds(long millis) {
         return millis / 1000 + "." + Long.toString(1000 + millis % 1000).substring(1);
     }
 

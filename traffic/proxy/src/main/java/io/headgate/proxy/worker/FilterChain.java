@@ -29,6 +29,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -234,6 +235,11 @@ public final class FilterChain implements FilterContext {
     @Override
     public InetSocketAddress listenerAddress() {
         return client().local();
+    }
+
+    @Override
+    public @Nullable SSLSession tlsSession() {
+        return client().tlsSession();
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.headgate.proxy.filter.ResponseContext;
 import io.headgate.proxy.filter.ResponseReplacement;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.LocalResponse;
+import io.headgate.proxy.upstream.Pool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -22,6 +23,8 @@ public final class ResponsePhase implements ResponseContext {
     /** The headers of an endpoint's error that an error page keeps, because they belong to the status. */
     private static final List<String> KEPT_BY_ERROR_PAGES = List.of("www-authenticate", "retry-after", "allow");
 
+    private Pool.@Nullable Endpoint endpoint;
+    private long startNanos;
     private int status;
     private long bodyLength;
     private boolean isFromEndpoint;
@@ -36,6 +39,13 @@ public final class ResponsePhase implements ResponseContext {
     private HeaderEdits edits = HeaderEdits.NONE;
     private @Nullable BodyTransformer transformer;
     private @Nullable ResponseReplacement redirect;
+
+    /** Describes the request of the next run: the endpoint of its last attempt, and when its head arrived. */
+    public ResponsePhase of(Pool.@Nullable Endpoint endpoint, long startNanos) {
+        this.endpoint = endpoint;
+        this.startNanos = startNanos;
+        return this;
+    }
 
     /**
      * Runs the phase for the response of an endpoint or a {@code ResponseSource}.
@@ -121,6 +131,16 @@ public final class ResponsePhase implements ResponseContext {
     @Override
     public boolean isFromEndpoint() {
         return isFromEndpoint;
+    }
+
+    @Override
+    public @Nullable String endpoint() {
+        return endpoint == null ? null : endpoint.label();
+    }
+
+    @Override
+    public long elapsedNanos() {
+        return System.nanoTime() - startNanos;
     }
 
     @Override

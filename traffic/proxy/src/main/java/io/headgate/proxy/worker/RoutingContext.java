@@ -7,6 +7,7 @@ import io.headgate.proxy.filter.RequestDetails;
 import io.headgate.proxy.message.RequestOrigin;
 import java.net.InetSocketAddress;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** A request that is being matched against templates, marks or chances. Valid during one lookup. */
@@ -67,6 +68,11 @@ public final class RoutingContext implements MatchContext, RequestDetails {
     @Override
     public InetSocketAddress listenerAddress() {
         return connection.local();
+    }
+
+    @Override
+    public @Nullable SSLSession tlsSession() {
+        return connection.tlsSession();
     }
 
     @Override
