@@ -395,10 +395,7 @@ public final class YamlReader {
         var members = LinkedHashMap.<String, Member>newLinkedHashMap(1);
         while (events.next() instanceof NodeEvent event) {
             SourcePosition keyAt = place(event);
-            if (event instanceof ScalarEvent scalar) {
-                refuseTag(scalar.getTag(), keyAt);
-            }
-            String key = key(node(event, depth + 1), keyAt);
+            String key = key(event, keyAt, depth + 1);
             path.addLast(key);
             YamlNode value = node((NodeEvent) events.next(), depth + 1);
             Member earlier = members.putIfAbsent(key, new Member(keyAt, value));
@@ -426,9 +423,18 @@ public final class YamlReader {
         return text.toString();
     }
 
-    private static String key(YamlNode key, SourcePosition at) {
-        if (key instanceof Scalar aliased && aliased.isFromEnvironment()) {
-            throw misplacedEnvironmentTag(at);
+    /** Messages show keys, so only a host's name, which is no secret, may come from the environment. */
+    private String key(NodeEvent event, SourcePosition at, int depth) {
+        boolean isHostName = event instanceof ScalarEvent && path.size() == 1 && path.contains("hosts");
+        if (event instanceof ScalarEvent scalar && !isHostName) {
+            refuseTag(scalar.getTag(), at);
+        }
+        YamlNode key = node(event, depth);
+        if (key instanceof Scalar scalar && scalar.isFromEnvironment()) {
+            if (!isHostName) {
+                throw misplacedEnvironmentTag(at);
+            }
+            return scalar.text();
         }
         if (key instanceof Scalar(var _, var kind, var text, var _)) {
             if (kind == ScalarKind.TEXT) {
@@ -449,7 +455,10 @@ public final class YamlReader {
     }
 
     private static Stop misplacedEnvironmentTag(SourcePosition at) {
-        return new Stop(at, "!env applies to one value, not to a key, a list or a mapping. Example: !env \"${PORT}\"");
+        return new Stop(
+                at,
+                "!env applies to one value or to the name of a host, not to another key, a list or a mapping."
+                        + " Example: !env \"${PORT}\"");
     }
 
     private SourcePosition place(Event event) {

@@ -133,6 +133,23 @@ final class EnvironmentTagTest {
         assertThatThrownBy(() -> ConfigObjects.member("stored", text)).hasMessageContaining(rejection);
     }
 
+    @Test
+    void theNameOfAHostMayComeFromTheEnvironment() throws IOException {
+        Path file = write("pool: app");
+        String text = Files.readString(file);
+
+        Files.writeString(file, text.replace("\"*\"", env("shop.example")));
+        Configuration read = ((ConfigResult.Valid) ConfigReader.read(file)).configuration();
+        assertThat(read.hosts().getFirst().pattern()).hasToString("shop.example");
+        assertThat(ConfigFiles.asWritten(file).objects().keySet().toString()).contains("${HEADGATE_TEST_UNSET:-");
+
+        Files.writeString(file, text.replace("\"*\"", "!env '${HEADGATE_TEST_UNSET}'"));
+        assertThat(errors(ConfigReader.read(file))).singleElement().asString().contains("is not set");
+
+        Files.writeString(file, "hosts: { !env '${PATH}': {} }");
+        assertThatThrownBy(() -> ConfigFiles.read(List.of(file))).hasMessageContaining("!env works only in");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"!env '${PATH}': a", "pool: !env [a]", "name: &a !env '${PATH}', *a : b"})
     void theTagAppliesOnlyToOneValue(String route) throws IOException {
