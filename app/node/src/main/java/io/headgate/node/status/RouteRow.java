@@ -80,6 +80,11 @@ record RouteRow(String host, RouteConfig config, boolean isTied, RouteStats coun
                             "Requests that the client cancelled before the response was complete.",
                             row -> row.counted.cancelledByClient(),
                             counter("headgate_route_cancelled_total")),
+                    count(
+                            "readTimeouts",
+                            "Responses aborted because the endpoint was silent for the pool's timeouts.read.",
+                            row -> row.counted.readTimeouts(),
+                            counter("headgate_route_read_timeouts_total")),
                     sparseCounts(
                             "writerRejections",
                             "Requests rejected or aborted because they follow the writer of a data store, by reason.",

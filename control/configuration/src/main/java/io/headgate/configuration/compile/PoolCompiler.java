@@ -18,6 +18,7 @@ import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.model.PersistenceConfig;
 import io.headgate.configuration.model.PoolConfig;
 import io.headgate.configuration.read.AddressReader;
+import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.preamble.ProxyProtocolHeader;
 import io.headgate.proxy.resolve.EndpointDestination;
@@ -30,6 +31,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -103,7 +105,6 @@ final class PoolCompiler {
             case UWSGI -> Pool.Protocol.UWSGI;
         };
         PoolConfig.Tls tls = config.tls();
-        Pool.Timeouts defaults = Pool.Timeouts.DEFAULT;
         BalancerPlan plan = BalancerPlan.compile(balancer, specs);
         return new Pool(
                 config.name(),
@@ -118,7 +119,7 @@ final class PoolCompiler {
                                 name, ttl, secret.secrets(), attributes.text(), attributes.alwaysSecure())
                         : null,
                 health(config, protocol, contexts),
-                new Pool.Timeouts(config.timeouts().connect(), config.timeouts().idle(), defaults.response()),
+                timeouts(config.timeouts()),
                 new Pool.RetryBudgetPolicy(
                         config.retryBudget().percent(), config.retryBudget().minPerSecond()),
                 config.closeWhenDown(),
@@ -291,5 +292,14 @@ final class PoolCompiler {
         };
         return new HealthCheck(
                 policy, probe, target.port(), target.proxyProtocol() ? header(pool.proxyProtocol()) : null, tls);
+    }
+
+    private static Pool.Timeouts timeouts(PoolConfig.Timeouts config) {
+        return new Pool.Timeouts(
+                config.connect(),
+                config.idle(),
+                Pool.Timeouts.DEFAULT.response(),
+                config.read().equals(DurationBounds.NONE) ? Duration.ZERO : config.read(),
+                config.readsPerTry());
     }
 }

@@ -306,11 +306,15 @@ public record PoolConfig(
      *
      * @param connect to accept a connection, TLS handshake included, {@code 10ms..24h} or {@link DurationBounds#NONE}
      * @param idle how long an unused connection is kept, {@code 1s..24h} or {@link DurationBounds#NONE}
+     * @param read the longest pause in a response body, {@code 10ms..24h} or {@link DurationBounds#NONE}
+     * @param readsPerTry whether the per-try timeout of a route that has one replaces {@code read}
      */
-    public record Timeouts(Duration connect, Duration idle) {
+    public record Timeouts(Duration connect, Duration idle, Duration read, boolean readsPerTry) {
         public static final DurationBounds CONNECT = new DurationBounds(Duration.ofMillis(10), Duration.ofHours(24));
         public static final DurationBounds IDLE = new DurationBounds(Duration.ofSeconds(1), Duration.ofHours(24));
-        public static final Timeouts DEFAULT = new Timeouts(Duration.ofSeconds(2), Duration.ofSeconds(60));
+        public static final DurationBounds READ = new DurationBounds(Duration.ofMillis(10), Duration.ofHours(24));
+        public static final Timeouts DEFAULT = new Timeouts(
+                Duration.ofSeconds(2), Duration.ofSeconds(60), DurationBounds.NONE, /* readsPerTry= */ false);
 
         public Timeouts {
             if (!connect.equals(DurationBounds.NONE)) {
@@ -318,6 +322,9 @@ public record PoolConfig(
             }
             if (!idle.equals(DurationBounds.NONE)) {
                 IDLE.check("idle", idle);
+            }
+            if (!read.equals(DurationBounds.NONE)) {
+                READ.check("read", read);
             }
         }
     }

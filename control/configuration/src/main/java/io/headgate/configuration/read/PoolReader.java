@@ -30,6 +30,7 @@ import io.headgate.configuration.yaml.YamlValue;
 import io.headgate.configuration.yaml.YamlValue.Named;
 import io.headgate.nftables.KernelListener;
 import io.headgate.pki.CertifiedKey;
+import io.headgate.proxy.upstream.Pool;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -505,8 +506,18 @@ final class PoolReader {
 
     private static Timeouts timeouts(YamlSection section) {
         Timeouts otherwise = Timeouts.DEFAULT;
-        return new Timeouts(
-                section.read("connect", otherwise.connect(), value -> value.timeout(Timeouts.CONNECT)),
-                section.read("idle", otherwise.idle(), value -> value.timeout(Timeouts.IDLE)));
+        Duration connect = section.read("connect", otherwise.connect(), value -> value.timeout(Timeouts.CONNECT));
+        Duration idle = section.read("idle", otherwise.idle(), value -> value.timeout(Timeouts.IDLE));
+        Duration read = section.read("read", otherwise.read(), PoolReader::readTimeout);
+        boolean isPerTry = read.isZero();
+        return new Timeouts(connect, idle, isPerTry ? Pool.Timeouts.DEFAULT.response() : read, isPerTry);
+    }
+
+    /** Returns zero for {@code per-try}. */
+    private static @Nullable Duration readTimeout(YamlValue value) {
+        if (value.isWord("per-try")) {
+            return Duration.ZERO;
+        }
+        return value.isWord("none") ? DurationBounds.NONE : value.duration(Timeouts.READ, ", per-try or none");
     }
 }

@@ -126,8 +126,8 @@ public record YamlValue(YamlNode node, String path, ProblemCollector problems) {
         return duration(range, "");
     }
 
-    /** @param alternative appended to what an error lists as expected */
-    private @Nullable Duration duration(DurationBounds range, String alternative) {
+    /** Reads a duration. An error appends {@code alternative} to what it lists as expected. */
+    public @Nullable Duration duration(DurationBounds range, String alternative) {
         String expected = DurationBounds.EXAMPLES + ", in the range " + range + alternative;
         // Nothing takes no time in any unit.
         if (!(node instanceof Scalar scalar)

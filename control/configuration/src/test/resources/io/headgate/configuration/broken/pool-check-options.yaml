@@ -3,7 +3,7 @@ hosts: { "*": { routes: [{ split: { a: 1, b: 1, c: 1, d: 1, e: 1, f: 1, g: 1 } }
 pools:
   a:
     close-when-down: true
-    timeouts: { connect: 25h, idle: never }
+    timeouts: { connect: 25h, idle: never, read: always }
     endpoints:
       - { address: "10.0.0.1:80", health-port: 81 }
       - { address: "10.0.0.2:80", backup: 9 }
@@ -25,6 +25,7 @@ pools:
 #> 5:5 pools.a.close-when-down: requires a health check. Add health to the pool.
 #> 6:26 pools.a.timeouts.connect: 25h (expected: 10ms..24h, or none)
 #> 6:37 pools.a.timeouts.idle: never (expected: a duration such as 250ms, 1.5s, 10m or 1h30m, in the range 1s..24h, or none)
+#> 6:50 pools.a.timeouts.read: always (expected: a duration such as 250ms, 1.5s, 10m or 1h30m, in the range 10ms..24h, per-try or none)
 #> 8:9 pools.a.endpoints: 10.0.0.1:80 has a health-port, but the pool has no health check. Add health to the pool.
 #> 9:43 pools.a.endpoints[1].backup: 9 (expected: 1..8)
 #> 10:43 pools.a.endpoints[2].backup: second is text (expected: true, false, or a level 1..8)

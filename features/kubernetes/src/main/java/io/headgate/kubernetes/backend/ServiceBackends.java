@@ -102,7 +102,7 @@ public final class ServiceBackends {
         if (options.usesClusterIp() && NetworkReader.address(clusterIp) != null) {
             return fixed(position, name, options, clusterIp, number);
         }
-        PoolConfig pool = ServicePools.pool(position, name, options, List.of());
+        PoolConfig pool = ServicePools.pool(position, name, options, readsPerTry(), List.of());
         return new Resolved(
                 new BackendPool(pool, service.key(), port.path("name").asString("")));
     }
@@ -148,8 +148,12 @@ public final class ServiceBackends {
                     position + " has the host " + ObjectValues.shown(host) + " (expected: " + ALLOWED_HOSTS + ")");
         }
         var endpoint = ServiceEndpoints.endpoint(position, new EndpointAddress(allowed, port), /* drain= */ false);
-        PoolConfig pool = ServicePools.pool(position, name, options, List.of(endpoint.untrusted()));
+        PoolConfig pool = ServicePools.pool(position, name, options, readsPerTry(), List.of(endpoint.untrusted()));
         return new Resolved(new BackendPool(pool, /* service= */ null, /* portName= */ ""));
+    }
+
+    private boolean readsPerTry() {
+        return settings.ingresses().isNginxCompatible();
     }
 
     /** Returns the host as an endpoint has it, or null if it is invalid or forbidden whatever it resolves to. */

@@ -33,8 +33,16 @@ final class ServicePools {
      * Kubernetes notices that a node has failed.
      *
      * @param options with a protocol
+     * @param readsPerTry whether a route's per-try timeout also limits the pauses in a response. Only the routes of
+     *     Ingresses have one that can expire, so Gateway routes can share the pool
      */
-    static PoolConfig pool(SourcePosition position, String name, PoolOptions options, List<EndpointConfig> endpoints) {
+    static PoolConfig pool(
+            SourcePosition position,
+            String name,
+            PoolOptions options,
+            boolean readsPerTry,
+            List<EndpointConfig> endpoints) {
+        PoolConfig.Timeouts defaults = PoolConfig.Timeouts.DEFAULT;
         PoolOptions.Tls tls = options.tls();
         return PoolConfig.builder(position, name)
                 .policy(options.policy())
@@ -43,7 +51,8 @@ final class ServicePools {
                 .tls(tls == null ? null : tls(tls))
                 .limits(LIMITS)
                 .retryBudget(RETRY_BUDGET)
-                .timeouts(new PoolConfig.Timeouts(options.connectTimeout(), PoolConfig.Timeouts.DEFAULT.idle()))
+                .timeouts(new PoolConfig.Timeouts(
+                        options.connectTimeout(), defaults.idle(), defaults.read(), readsPerTry))
                 .endpoints(endpoints)
                 .build();
     }

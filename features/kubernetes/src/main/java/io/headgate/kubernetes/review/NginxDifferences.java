@@ -94,11 +94,11 @@ final class NginxDifferences {
     /** Returns the differences that every Ingress has. */
     static List<String> ofAll(IngressReview.Options options, NginxDefaults defaults) {
         List<String> lines = new ArrayList<>(List.of(
-                "proxy-read-timeout does not limit the pauses in a response.",
                 "Backends get a new X-Request-Id unless a --trusted-proxy sends one, no X-Forwarded-* headers of other"
                         + " clients, and also the headers with underscores.",
                 "The redirect to HTTPS keeps a trailing slash."));
         if (!options.isNginxCompatible()) {
+            lines.add("proxy-read-timeout does not limit the pauses in a response." + OPTION);
             lines.add("Request bodies are streamed unless proxy-request-buffering is on." + OPTION);
             lines.add("The backend's Server header is passed on, X-Original-Forwarded-For is not set, and /healthz is"
                     + " not served." + OPTION);

@@ -104,7 +104,7 @@ final class BufferedResponseBody {
         UpstreamStream from = forwarder.stream();
         if (!spool.append(data) && from != null) {
             countIfThrottled();
-            from.pauseResponse();
+            forwarder.pauseResponse(from);
         }
     }
 
@@ -169,7 +169,7 @@ final class BufferedResponseBody {
             return;
         }
         if (spool.makeRoom()) {
-            from.resumeResponse();
+            forwarder.resumeResponse(from);
         } else {
             countIfThrottled();
         }

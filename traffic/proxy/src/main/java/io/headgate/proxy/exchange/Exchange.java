@@ -621,6 +621,11 @@ public final class Exchange {
         return Objects.requireNonNull(workerListener);
     }
 
+    /** Counts a response that its read timeout ends. */
+    void readTimedOut() {
+        Objects.requireNonNull(routeStats).readTimedOut();
+    }
+
     /** Counts a retry. */
     void retried() {
         RouteStats counted = routeStats;

@@ -85,10 +85,6 @@ public final class RequestForwarder extends TimerWheel.Timer
     // The request; meaningful unless IDLE.
     private RequestMethod method = RequestMethod.OTHER;
     private long perTryTimeoutNanos;
-    /**
-     * The idle timeout of a tunnel. Response bodies have none, because an event stream may be idle indefinitely;
-     * keepalive probes detect a dead endpoint instead.
-     */
     private long tunnelTimeoutNanos;
 
     private Map<String, String> cgiVariables = Map.of();
@@ -137,6 +133,10 @@ public final class RequestForwarder extends TimerWheel.Timer
     private int endpointStatus;
     private boolean requestEnded;
     private boolean responseEnded;
+    /** The longest pause in the response body, or 0 for no limit. Meaningful in RESPONDING. */
+    private long readTimeoutNanos;
+    /** Whether back-pressure has stopped the reading of the response. */
+    private boolean isResponsePaused;
     /** Whether the route buffers responses and, once there is a head, whether this one is buffered. */
     private boolean buffersResponse;
     /** Null until the client of a buffered response first falls behind. */
@@ -264,6 +264,7 @@ public final class RequestForwarder extends TimerWheel.Timer
         bodySent = false;
         requestEnded = false;
         responseEnded = false;
+        isResponsePaused = false;
         wantsNewConnection = false;
         adopt(route, startNanos);
     }
@@ -546,11 +547,8 @@ public final class RequestForwarder extends TimerWheel.Timer
         long nowNanos = System.nanoTime();
         String reason = selector.upstream().reasonFor(failure);
         selector.end(outcome(failure), headLatencyNanos, nowNanos);
-        if (bufferedResponse != null && !bufferedResponse.isEmpty()) {
-            bufferedResponse.fail(reason);
-            discardRestOfRequest();
-        } else if (responding()) {
-            exchange.abort(reason, nowNanos);
+        if (responding()) {
+            abortResponse(reason, nowNanos);
         } else if (retryState.tryConsumeRetry(
                         failure, bodySent, selector.requirePool().retryBudget(), nowNanos)
                 && (!failure.mayHaveArrived() || exchange.admitsRetry(nowNanos))) {
@@ -558,6 +556,16 @@ public final class RequestForwarder extends TimerWheel.Timer
             retry(nowNanos);
         } else {
             exchange.reply(LocalResponse.error(failure.status(), reason));
+        }
+    }
+
+    /** Aborts the response of an attempt that has ended, once the client has been given what is buffered. */
+    private void abortResponse(String reason, long nowNanos) {
+        if (bufferedResponse == null || bufferedResponse.isEmpty()) {
+            exchange.abort(reason, nowNanos);
+        } else {
+            bufferedResponse.fail(reason);
+            discardRestOfRequest();
         }
     }
 
@@ -675,6 +683,8 @@ public final class RequestForwarder extends TimerWheel.Timer
             to.sendEnd(requestTrailers);
             if (state == State.SENT) {
                 armResponseTimeout(System.nanoTime());
+            } else {
+                restartReadTimeout();
             }
         } else if (state == State.WAITING || state == State.HELD) {
             trailers = requestTrailers;
@@ -688,11 +698,15 @@ public final class RequestForwarder extends TimerWheel.Timer
         UpstreamStream to = stream;
         if (to != null) {
             to.flush();
+            if (!requestComplete) {
+                restartReadTimeout();
+            }
         }
     }
 
     @Override
     public void upstreamWritable() {
+        restartReadTimeout();
         if (bufferedRequest != null) {
             bufferedRequest.send();
         } else if (requestHasBody || state == State.TUNNEL) {
@@ -842,11 +856,13 @@ public final class RequestForwarder extends TimerWheel.Timer
             completeAttempt(nowNanos);
             exchange.responseHead(filtered, in, bodyFrom, bodyLength, /* end= */ true, nowNanos);
         } else {
+            readTimeoutNanos = selector.requirePool().pool().timeouts().readNanos(perTryTimeoutNanos);
             exchange.responseHead(filtered, in, bodyFrom, bodyLength, /* end= */ false, nowNanos);
             if (state == State.TUNNEL) {
                 armTunnelIdle(nowNanos);
             } else {
                 disarmPhase();
+                restartReadTimeout();
             }
             pauseIfDownstreamIsFull();
         }
@@ -886,10 +902,24 @@ public final class RequestForwarder extends TimerWheel.Timer
     private void pauseIfDownstreamIsFull() {
         UpstreamStream from = stream;
         if (from != null && !buffersResponse && !downstream.writable()) {
-            from.pauseResponse();
-            // The client is now the bottleneck, and the downstream's write timeout applies instead.
-            disarmPhase();
+            pauseResponse(from);
         }
+    }
+
+    /** Stops reading the response. The client is now the bottleneck, and the downstream's write timeout applies. */
+    void pauseResponse(UpstreamStream from) {
+        isResponsePaused = true;
+        from.pauseResponse();
+        disarmPhase();
+    }
+
+    /** Continues reading the response. That may deliver data, pause again or end the exchange inside this call. */
+    void resumeResponse(UpstreamStream from) {
+        if (isResponsePaused) {
+            isResponsePaused = false;
+            restartReadTimeout();
+        }
+        from.resumeResponse();
     }
 
     void downstreamWritable() {
@@ -897,7 +927,7 @@ public final class RequestForwarder extends TimerWheel.Timer
         if (bufferedResponse != null) {
             bufferedResponse.downstreamWritable();
         } else if (from != null) {
-            from.resumeResponse();
+            resumeResponse(from);
             if (state == State.TUNNEL) {
                 armTunnelIdle(System.nanoTime());
             }
@@ -941,6 +971,7 @@ public final class RequestForwarder extends TimerWheel.Timer
 
     @Override
     public void flushResponse() {
+        restartReadTimeout();
         exchange.flushResponse();
     }
 
@@ -962,6 +993,13 @@ public final class RequestForwarder extends TimerWheel.Timer
     /** Restarts the tunnel's idle timeout. */
     private void armTunnelIdle(long nowNanos) {
         armPhase(nowNanos + tunnelTimeoutNanos);
+    }
+
+    /** Restarts the read timeout if it is running. Called once for each batch of data, in either direction. */
+    private void restartReadTimeout() {
+        if (readTimeoutNanos > 0 && state == State.RESPONDING && !isResponsePaused) {
+            armPhase(System.nanoTime() + readTimeoutNanos);
+        }
     }
 
     private void disarmPhase() {
@@ -1003,6 +1041,10 @@ public final class RequestForwarder extends TimerWheel.Timer
             }
             return;
         }
+        if (state == State.RESPONDING) {
+            readTimedOut(nowNanos);
+            return;
+        }
         ConnectionPool queue = queuedAt;
         boolean overloaded = queue != null && !queue.isConnectingFor(this);
         AttemptFailure failure = state == State.WAITING
@@ -1011,6 +1053,19 @@ public final class RequestForwarder extends TimerWheel.Timer
         abortAttempt();
         attemptFailed(failure);
         downstream.flush();
+    }
+
+    private void readTimedOut(long nowNanos) {
+        UpstreamStream from = stream;
+        if (from == null || (!requestComplete && from.writable())) {
+            // The client has yet to read the buffered rest, or to send the body for which the endpoint may be waiting.
+            disarmPhase();
+            return;
+        }
+        // Not a failure of the endpoint: clients could otherwise have it ejected by opening idle event streams.
+        cancel(nowNanos);
+        exchange.readTimedOut();
+        abortResponse("read-timeout", nowNanos);
     }
 
     private void requestTimedOut(long nowNanos) {

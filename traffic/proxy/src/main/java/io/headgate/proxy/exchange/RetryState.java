@@ -14,7 +14,7 @@ final class RetryState {
     /** The deadline that has passed. */
     enum Expired {
         NOTHING,
-        /** The deadline of the current phase: the body, connect, response head or tunnel idle timeout. */
+        /** The deadline of the current phase: the body, connect, response head, read or tunnel idle timeout. */
         PHASE,
         WHOLE
     }

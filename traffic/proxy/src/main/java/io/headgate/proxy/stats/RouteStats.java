@@ -32,6 +32,7 @@ public final class RouteStats implements RouteCounters {
     private long latencySumNanos;
     private long retries;
     private long cancelled;
+    private long readTimeouts;
     /** The counters of the route's filters, each in an array of one element. */
     private final Map<Enum<?>, long[]> filterCounters = new HashMap<>();
 
@@ -62,6 +63,10 @@ public final class RouteStats implements RouteCounters {
         cancelled++;
     }
 
+    public void readTimedOut() {
+        readTimeouts++;
+    }
+
     @Override
     public void add(Enum<?> filterCounter, long amount) {
         cell(filterCounter)[0] += amount;
@@ -81,6 +86,7 @@ public final class RouteStats implements RouteCounters {
         total.latencySumNanos += latencySumNanos;
         total.retries += retries;
         total.cancelled += cancelled;
+        total.readTimeouts += readTimeouts;
         filterCounters.forEach((counter, value) -> total.cell(counter)[0] += value[0]);
     }
 
@@ -116,6 +122,11 @@ public final class RouteStats implements RouteCounters {
     /** Attempts after the first. */
     public long retries() {
         return retries;
+    }
+
+    /** Responses that were aborted because the endpoint paused within the body for too long. */
+    public long readTimeouts() {
+        return readTimeouts;
     }
 
     /** Exchanges that the client aborted before the response was complete. */

@@ -313,8 +313,10 @@ public record Pool(
      * @param connect for a connection, TLS included
      * @param idle how long an unused connection is kept
      * @param response from the request's last byte to the response head, unless the route overrides it
+     * @param read the longest pause in a response body; zero for no limit
+     * @param readsPerTry whether a route's per-try timeout overrides {@code read} too
      */
-    public record Timeouts(Duration connect, Duration idle, Duration response) {
+    public record Timeouts(Duration connect, Duration idle, Duration response, Duration read, boolean readsPerTry) {
         public static final Timeouts DEFAULT =
                 new Timeouts(Duration.ofSeconds(2), Duration.ofSeconds(60), Duration.ofSeconds(60));
 
@@ -322,6 +324,16 @@ public record Pool(
             requirePositive("connect", connect);
             requirePositive("idle", idle);
             requirePositive("response", response);
+        }
+
+        /** Creates timeouts that do not limit the pauses in a response body. */
+        public Timeouts(Duration connect, Duration idle, Duration response) {
+            this(connect, idle, response, /* read= */ Duration.ZERO, /* readsPerTry= */ false);
+        }
+
+        /** Returns the read timeout, or 0 for none, given the route's per-try timeout, or 0 if it has none. */
+        public long readNanos(long perTryNanos) {
+            return readsPerTry && perTryNanos > 0 ? perTryNanos : read.toNanos();
         }
 
         private static void requirePositive(String name, Duration timeout) {

@@ -63,6 +63,22 @@ final class NginxDefaultsTest {
     }
 
     @Test
+    void theReadTimeoutLimitsPausesOnlyWithTheOption() throws Exception {
+        configure();
+        testbed.annotate("proxy-read-timeout=7");
+        assertThat(testbed.bed.translation().pools())
+                .isNotEmpty()
+                .allMatch(pool -> pool.config().timeouts().readsPerTry());
+
+        try (var plain = new AnnotationTestbed()) {
+            plain.annotate("proxy-read-timeout=7");
+            assertThat(plain.bed.translation().pools())
+                    .isNotEmpty()
+                    .noneMatch(pool -> pool.config().timeouts().readsPerTry());
+        }
+    }
+
+    @Test
     void aSiblingGetsTheClientsAuthorizationButNoIdentityHeader() throws Exception {
         configure();
         testbed.annotate("auth-url=http://login.example.com/", "auth-response-headers=Authorization,X-User");
