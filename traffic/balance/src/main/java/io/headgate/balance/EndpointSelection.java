@@ -231,6 +231,12 @@ public final class EndpointSelection {
         return now.own.size() + now.others.size() == 0;
     }
 
+    /** Returns whether an endpoint that takes new work is healthy and not ejected, full or not. */
+    public boolean hasAvailable(long nowNanos) {
+        balancer.advance(nowNanos);
+        return usable().hasAvailable;
+    }
+
     /** Returns whether an endpoint belongs to this selection, usable or not. */
     public boolean contains(int index) {
         return scope.contains(index);

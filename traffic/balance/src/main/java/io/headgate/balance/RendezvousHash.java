@@ -3,6 +3,7 @@ package io.headgate.balance;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /**
  * Assigns keys to a few named, weighted choices by weighted rendezvous hashing. Immutable; linear in the choices.
@@ -32,10 +33,15 @@ public final class RendezvousHash {
 
     /** Returns the index of the choice for a key's hash. It is never one of weight 0. */
     public int choose(long keyHash) {
+        return choose(keyHash, _ -> true);
+    }
+
+    /** Like {@link #choose(long)}, as if the ineligible indexes had weight 0. Returns -1 if no choice is left. */
+    public int choose(long keyHash, IntPredicate isEligible) {
         int best = -1;
         double lowest = Double.POSITIVE_INFINITY;
         for (int i = 0; i < seeds.length; i++) {
-            if (weights[i] > 0) {
+            if (weights[i] > 0 && isEligible.test(i)) {
                 long bits = KeyHash.mix(keyHash ^ seeds[i]) >>> (Long.SIZE - DOUBLE_BITS);
                 double score = -StrictMath.log((bits + 0.5) / (1L << DOUBLE_BITS)) / weights[i];
                 if (score < lowest) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.compile.PoolTestbed.Client;
 import io.headgate.configuration.compile.PoolTestbed.Response;
+import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +55,58 @@ final class StickySplitTest {
         assertThat(early).isNotEmpty().isEqualTo(canaries(20, persistence, header));
         assertThat(canaries(60, persistence, header)).containsAll(early).hasSizeBetween(early.size() + 1, CLIENTS - 1);
         assertThat(canaries(0, persistence, header)).isEmpty();
+    }
+
+    /** Returns the body that each client gets. */
+    private List<String> responses(String route, String morePools) throws Exception {
+        bed.serve(route, pools + ", " + morePools);
+        List<String> bodies = new ArrayList<>();
+        try (Client client = bed.connect()) {
+            for (int i = 0; i < CLIENTS; i++) {
+                bodies.add(client.get("/", "x-user: " + i).body());
+            }
+        }
+        return bodies;
+    }
+
+    private static String sticky(String weights) {
+        return "{ split: { %s }, persistence: { header: x-user } }".formatted(weights);
+    }
+
+    @Test
+    void theClientsOfAFailedPoolMoveAsIfItHadNoWeightAndReturn() throws Exception {
+        String route = sticky("app: 1, canary: 1, third: 2");
+        String healthy = "third: { endpoints: [%s] }".formatted(bed.endpoint("third"));
+        String failed = "third: { health: { tcp: true }, endpoints: ['127.0.0.1:%d'] }".formatted(FreePorts.next());
+        List<String> before = responses(route, healthy);
+        List<String> without = responses(sticky("app: 1, canary: 1, third: 0"), healthy);
+
+        assertThat(before).contains("third");
+        assertThat(responses(route, failed)).isEqualTo(without).containsOnly("app", "canary");
+        assertThat(responses(route, healthy)).isEqualTo(before);
+    }
+
+    @Test
+    void aPoolWithoutWeightIsNoFallbackAndOtherSplitsKeepTheirErrors() throws Exception {
+        String drained = "third: { endpoints: [{ address: %s, drain: true }] }".formatted(bed.endpoint("third"));
+
+        assertThat(responses(sticky("app: 1, canary: 0, third: 9"), drained)).containsOnly("app");
+        assertThat(responses(sticky("app: 0, third: 1"), drained)).doesNotContain("app");
+        assertThat(responses("{ split: { app: 1, third: 99 } }", drained)).anyMatch(body -> !body.equals("app"));
+    }
+
+    @Test
+    void aSessionStaysOnItsDrainingEndpoint() throws Exception {
+        String third = "third: { persistence: { cookie: backend }, endpoints: [{ address: %s, drain: %%b }] }"
+                .formatted(bed.endpoint("third"));
+        bed.serve(sticky("app: 1, third: 999"), pools + ", " + third.formatted(false));
+        try (Client client = bed.connect()) {
+            String cookie = client.get("/", "x-user: 1").cookies().getFirst().split(";", -1)[0];
+            bed.serve(sticky("app: 1, third: 999"), pools + ", " + third.formatted(true));
+
+            assertThat(client.get("/", "x-user: 1", "cookie: " + cookie).body()).isEqualTo("third");
+            assertThat(client.get("/", "x-user: 1").body()).isEqualTo("app");
+        }
     }
 
     @Test

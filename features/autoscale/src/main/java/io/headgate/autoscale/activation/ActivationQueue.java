@@ -120,6 +120,11 @@ final class ActivationQueue {
         return isOpen;
     }
 
+    /** Returns whether a request would wait for a replica, and cause one to be started. */
+    boolean awaitsReplica() {
+        return !isOpen && !isPaused;
+    }
+
     void open(boolean isFromNowOn) {
         isOpen = isFromNowOn;
     }

@@ -110,10 +110,12 @@ public final class ActivationQueues implements FilterProvider {
         @Nullable
         ActivationQueue of(FilterContext request) {
             String site = request.writerSite();
-            if (site == null) {
-                return untied;
-            }
-            return request.isRejectedByTie() ? null : bySite.getOrDefault(site, hasTargetWithoutSite ? untied : null);
+            return site != null && request.isRejectedByTie() ? null : at(site);
+        }
+
+        @Nullable
+        ActivationQueue at(@Nullable String writerSite) {
+            return writerSite == null ? untied : bySite.getOrDefault(writerSite, hasTargetWithoutSite ? untied : null);
         }
     }
 
@@ -133,6 +135,13 @@ public final class ActivationQueues implements FilterProvider {
             if (door != null) {
                 door.countSkipped(response);
             }
+        }
+
+        @Override
+        public boolean awaitsEndpoint(String pool, @Nullable String writerSite) {
+            PoolQueues queues = byPool.get(pool);
+            ActivationQueue queue = queues == null ? null : queues.at(writerSite);
+            return queue != null && queue.awaitsReplica();
         }
 
         private @Nullable ActivationQueue queue(FilterContext request) {

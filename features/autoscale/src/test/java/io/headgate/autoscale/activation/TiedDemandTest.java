@@ -23,6 +23,7 @@ import java.net.Socket;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -50,6 +51,7 @@ final class TiedDemandTest {
     private final ServerSocket west = endpoint();
 
     private List<ScalingPlan> plans = List.of();
+    private String shopKeys = "";
 
     TiedDemandTest() throws IOException {}
 
@@ -65,17 +67,26 @@ final class TiedDemandTest {
             sites: { east: {}, west: {} }
             data-stores: { orders: { initial-writer: west } }
             listeners: { web: { bind: "127.0.0.1:%d" } }
-            hosts: { "*": { routes: [{ match: { path: /tied }, follows: orders, pool: shop }, { pool: shop }] } }
-            pools: { shop: { endpoints: { east: ["127.0.0.1:%d"], west: ["127.0.0.1:%d"] } } }
+            hosts:
+              "*":
+                routes:
+                  - { match: { path: /tied }, follows: orders, pool: shop }
+                  - { match: { path: /split }, split: { shop: 1000, spare: 1 }, persistence: { source: true } }
+                  - { pool: shop }
+            pools:
+              shop: { %4$s endpoints: { east: ["127.0.0.1:%2$d"], west: ["127.0.0.1:%3$d"] } }
+              spare: { endpoints: { east: ["127.0.0.1:%2$d"] } }
             scaling:
-            """.formatted(port, east.getLocalPort(), west.getLocalPort()));
+            """.formatted(port, east.getLocalPort(), west.getLocalPort(), shopKeys));
         for (String site : scaledSites) {
             text.append(
                     "  %1$s: { pool: shop, site: %1$s, max-replicas: 1, replica: { requests: 8 } }\n".formatted(site));
         }
         Configuration read = ((ConfigResult.Valid) ConfigReader.read("front.yaml", text.toString())).configuration();
         PoolConfig pool = read.pools().getFirst();
-        Configuration filled = read.with(List.of(pool.with(pool.endpoints().subList(0, hasWestReplica ? 2 : 1))));
+        Configuration filled = read.with(List.of(
+                pool.with(pool.endpoints().subList(0, hasWestReplica ? 2 : 1)),
+                read.pools().getLast()));
         queues.connect(proxy);
         var snapshot = compiler.compile(filled, /* revision= */ 1);
         queues.closeEmpty(filled);
@@ -136,6 +147,31 @@ final class TiedDemandTest {
         try (var _ = get("/tied");
                 var _ = west.accept()) {
             assertThat(admitted()).isEqualTo(Map.of("shop", 0L, "shop@east", 0L));
+        }
+    }
+
+    @Test
+    void aStickyClientWakesItsPoolUnlessAutoscalingIsPaused() throws Exception {
+        shopKeys = "follows: orders,";
+        serve(/* hasWestReplica= */ false, "west");
+        try (var _ = get("/split")) {
+            assertThat(held.tryAcquire(20, TimeUnit.SECONDS)).isTrue();
+        }
+
+        queues.pause(Set.of("shop@west"));
+        try (var _ = get("/split");
+                var spare = east.accept()) {
+            assertThat(spare.getInputStream().readNBytes(10)).asString(UTF_8).isEqualTo("GET /split");
+        }
+    }
+
+    @Test
+    void aStickyClientDoesNotEvadeTheRejectionByItsPoolsTie() throws Exception {
+        shopKeys = "follows: orders,";
+        serve(/* hasWestReplica= */ true, "west");
+        proxy.followWriters(Map.of("orders", ""));
+        try (var client = get("/split")) {
+            assertThat(client.getInputStream().readNBytes(12)).asString(UTF_8).isEqualTo("HTTP/1.1 503");
         }
     }
 

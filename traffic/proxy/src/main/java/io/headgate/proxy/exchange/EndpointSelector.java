@@ -139,6 +139,13 @@ public final class EndpointSelector {
         return null;
     }
 
+    /** Returns whether the request's cookie names a healthy endpoint of the selection, which may be draining. */
+    static boolean hasSession(ProxyWorker worker, WorkerPool pool, EndpointSelection selection, RequestHead request) {
+        StickyCookies cookies = pool.cookies();
+        int index = cookies == null ? -1 : cookies.endpoint(persistedTag(worker, pool, request));
+        return index >= 0 && selection.accepts(index, /* persisted= */ true);
+    }
+
     private static long persistedTag(ProxyWorker worker, WorkerPool pool, RequestHead request) {
         if (!(pool.pool().persistence() instanceof Pool.Persistence.SignedCookie signed)) {
             return StickyCookieCodec.INVALID;

@@ -226,8 +226,8 @@ public final class Exchange {
                     bound = EndpointSelector.persistedPool(worker, split, request);
                 }
                 if (bound == null && split.persistence() != null) {
-                    stickySplit = stickySplit == null ? new StickySplitSelector(worker.random()) : stickySplit;
-                    bound = stickySplit.select(split, split.persistence(), request, client);
+                    stickySplit = stickySplit == null ? new StickySplitSelector(worker) : stickySplit;
+                    bound = stickySplit.select(found, split, split.persistence(), request, client);
                 }
                 yield bound == null ? split.choose(worker.random()) : bound;
             }

@@ -2,15 +2,21 @@ package io.headgate.proxy.exchange;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.headgate.balance.EndpointSelection;
 import io.headgate.balance.KeyHash;
 import io.headgate.http.RequestHead;
+import io.headgate.proxy.filter.HttpFilter;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.RequestHeaderLookup;
+import io.headgate.proxy.route.Route;
 import io.headgate.proxy.route.RouteAction;
 import io.headgate.proxy.route.SplitPersistence;
 import io.headgate.proxy.upstream.Pool;
+import io.headgate.proxy.upstream.WorkerPool;
 import io.headgate.proxy.worker.DownstreamConnection;
+import io.headgate.proxy.worker.ProxyWorker;
 import java.util.HexFormat;
+import java.util.List;
 
 /**
  * Selects the pool of one request at each split with persistence that it passes, and holds the cookies that its
@@ -20,22 +26,60 @@ import java.util.HexFormat;
  * its cookie: another draw among the pools that have a weight.
  */
 final class StickySplitSelector {
+    private final ProxyWorker worker;
     /** The identifier of a client without a cookie. It stays the same through internal redirects. */
     private final long newIdentifier;
 
     private HeaderEdits cookies = HeaderEdits.NONE;
 
-    StickySplitSelector(long randomBits) {
-        newIdentifier = randomBits;
+    StickySplitSelector(ProxyWorker worker) {
+        this.worker = worker;
+        newIdentifier = worker.random();
     }
 
+    /** Returns the pool of the client's key or, while that cannot serve, the key's next choice that can. */
     String select(
-            RouteAction.Split split, SplitPersistence persistence, RequestHead request, DownstreamConnection client) {
+            Route route,
+            RouteAction.Split split,
+            SplitPersistence persistence,
+            RequestHead request,
+            DownstreamConnection client) {
         long keyHash = persistence.key() instanceof Pool.HashKey.Cookie(var name) && lacksCookie(request, name)
                 ? issueCookie(
                         name, persistence.cookieAttributes(), client.client().isSecure())
                 : EndpointSelector.keyHash(persistence.key(), request, client);
-        return split.pools().get(persistence.pools().choose(keyHash));
+        List<String> pools = split.pools();
+        String own = pools.get(persistence.pools().choose(keyHash));
+        if (canServe(own, route, request) || isRejectedByTie(own, route)) {
+            return own;
+        }
+        int next = persistence.pools().choose(keyHash, index -> canServe(pools.get(index), route, request));
+        return next < 0 ? own : pools.get(next);
+    }
+
+    /** A full pool counts as serving: its limits would otherwise move clients back and forth with the load. */
+    private boolean canServe(String name, Route route, RequestHead request) {
+        WorkerPool pool = worker.findPool(name);
+        if (pool == null || pool.rejection(route.tie()) != null) {
+            return false;
+        }
+        EndpointSelection selection = pool.selection(route.tie());
+        if (selection.hasAvailable(System.nanoTime())
+                || EndpointSelector.hasSession(worker, pool, selection, request)) {
+            return true;
+        }
+        for (HttpFilter filter : route.filters()) {
+            if (filter.awaitsEndpoint(name, pool.writerSite(route.tie()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Such a rejection fences a data store, so no other pool may get the request instead. */
+    private boolean isRejectedByTie(String name, Route route) {
+        WorkerPool pool = worker.findPool(name);
+        return pool != null && pool.rejection(route.tie()) != null;
     }
 
     private static boolean lacksCookie(RequestHead request, String name) {

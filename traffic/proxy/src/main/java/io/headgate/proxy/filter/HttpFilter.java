@@ -1,6 +1,7 @@
 package io.headgate.proxy.filter;
 
 import io.headgate.proxy.message.LocalResponse;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One step of a route's filter chain, which runs after routing and before an endpoint is picked.
@@ -22,6 +23,16 @@ public interface HttpFilter {
      * that it matches, whether or not it matches OPTIONS.
      */
     default boolean respondsToPreflights() {
+        return false;
+    }
+
+    /**
+     * Returns whether this filter would now hold a request until the pool has an endpoint (scale to zero). A sticky
+     * split then keeps its clients in that pool.
+     *
+     * @param writerSite the site to which the request is tied; null if it is not tied
+     */
+    default boolean awaitsEndpoint(String pool, @Nullable String writerSite) {
         return false;
     }
 }
