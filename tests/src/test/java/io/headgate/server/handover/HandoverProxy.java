@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 /** A proxy that serves every protocol, its configuration, and the endpoint behind it. */
 record HandoverProxy(Path folder, StubBackend endpoint, List<DatagramSocket> udp, int admin, ProxyClients.Front ports)
         implements AutoCloseable {
-    private static final String BODY = "from the endpoint";
+    static final String BODY = "from the endpoint";
 
     /** Makes everything but the process. */
     static HandoverProxy start(Path folder) throws Exception {

@@ -8,13 +8,18 @@ import io.headgate.server.testing.FakeServiceManager;
 import io.headgate.server.testing.NodeProcess;
 import io.headgate.server.testing.ProxyClients;
 import io.headgate.testkit.Await;
+import io.headgate.testkit.FreePorts;
+import io.headgate.testkit.TrustingTls;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -81,6 +86,64 @@ class HandoverTest {
                             begun -> assertThat(begun).startsWith("RELOADING=1\n"),
                             named -> assertThat(named).startsWith(newest),
                             itself -> assertThat(itself).startsWith("READY=1\n"));
+        }
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void aTcpListenerKeepsItsTlsConnectionsAndTerminatesNewOnes() throws Exception {
+        int port = FreePorts.next();
+        Path file = front.folder().resolve("front.yaml");
+        Files.writeString(file, """
+                drain: 10m
+                listeners:
+                  db:
+                    bind: "127.0.0.1:%d"
+                    protocol: tcp
+                    pool: db
+                    certificates: [{ cert: cert.pem, key: key.pem }]
+                    timeouts: { head: 10m }
+                pools: { db: { endpoints: ["127.0.0.1:%d"] } }
+                """.formatted(port, front.endpoint().port()));
+        try (NodeProcess node = front.run(Map.of(), "--workers", "2")) {
+            try (Socket beforeHandshake = connect(port);
+                    Socket established = startTls(connect(port))) {
+                assertServes(established);
+
+                NodeProcess.Answer answer = node.handOver();
+
+                assertThat(answer.exitCode()).as(answer.err() + node.said()).isZero();
+                assertServes(established);
+                try (Socket late = startTls(beforeHandshake)) {
+                    assertServes(late);
+                }
+            }
+            node.awaitEndOfThoseBefore();
+            try (Socket fresh = startTls(connect(port))) {
+                assertServes(fresh);
+            }
+        }
+    }
+
+    private static Socket connect(int port) throws IOException {
+        var socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        socket.setSoTimeout((int) Await.LIMIT.toMillis());
+        return socket;
+    }
+
+    private static Socket startTls(Socket plain) throws Exception {
+        return TrustingTls.context()
+                .getSocketFactory()
+                .createSocket(plain, "localhost", plain.getPort(), /* autoClose= */ true);
+    }
+
+    private static void assertServes(Socket connection) throws IOException {
+        connection.getOutputStream().write("GET / HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+        var response = new StringBuilder();
+        while (response.indexOf(HandoverProxy.BODY) < 0) {
+            int next = connection.getInputStream().read();
+            assertThat(next).as(response.toString()).isNotNegative();
+            response.append((char) next);
         }
     }
 

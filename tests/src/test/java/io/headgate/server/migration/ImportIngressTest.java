@@ -68,6 +68,18 @@ final class ImportIngressTest {
     }
 
     @Test
+    void strictFailsOnTheDifferencesThatAllIngressesHave() throws IOException {
+        String file = write("a.yaml", ingress("docs", "nginx", NGINX + "proxy-body-size", "8m"));
+
+        Run lenient = headgate("import", "ingress", file, "--nginx-compatible");
+        Run strict = headgate("import", "ingress", file, "--nginx-compatible", "--strict");
+
+        assertThat(lenient.exitCode()).isZero();
+        assertThat(strict.exitCode()).isEqualTo(1);
+        assertThat(strict.out()).isEqualTo(lenient.out()).contains("All Ingresses: differs: ", "1 translated");
+    }
+
+    @Test
     void objectsInTheInputAndConflictsWithinAClassAreChecked() throws IOException {
         Run run = headgate(
                 "import",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.model.AdminConfig;
 import io.headgate.server.testing.LiveCommand;
+import io.headgate.server.testing.NodeProcess;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.torture.StoreLoopback;
 import io.headgate.testkit.Await;
@@ -19,6 +20,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -147,6 +149,31 @@ class NodeConfigWatcherTest {
         node.await("node.yaml: not applied; revision 2 remains active");
         assertThat(ask("a")).isEqualTo(401);
         assertThat(ask("b")).isEqualTo(200);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void theSignalOfALogRotationDoesNotEndAWitness() throws Exception {
+        String witness = "node: { name: witness }\nmember: { client: \"http://" + address(1)
+                + "\", peer: \"http://127.0.0.1:" + ports.peer(1).getPort() + "\" }";
+        write(witness, "a");
+        List<String> arguments = List.of(
+                "run",
+                folder.resolve("node.yaml").toString(),
+                "--data",
+                folder.resolve("data").toString());
+        try (var node = new NodeProcess(folder, Map.of(), arguments)) {
+            node.await("ready: node witness, member of the store");
+
+            assertThat(new ProcessBuilder("sh", "-c", "kill -USR1 " + node.now().pid())
+                            .start()
+                            .waitFor())
+                    .isZero();
+
+            write(witness, "b");
+            node.await("applied: revision 2 is active");
+            assertThat(ask("b")).isEqualTo(200);
+        }
     }
 
     @Test

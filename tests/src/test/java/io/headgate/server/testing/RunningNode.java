@@ -113,9 +113,9 @@ public final class RunningNode implements AutoCloseable {
 
     /**
      * Applies {@code yaml} with each listener on a free port, if it does not name one, and the admin endpoint at {@code
-     * adminBind}, as {@code run} does.
+     * adminBind}, as {@code run} does. Returns the configuration that is then active.
      */
-    public void apply(String yaml, @Nullable InetSocketAddress adminBind) throws IOException {
+    public Configuration apply(String yaml, @Nullable InetSocketAddress adminBind) throws IOException {
         Configuration written = read(yaml);
         Configuration configuration = new Configuration(
                 written.source(),
@@ -134,6 +134,7 @@ public final class RunningNode implements AutoCloseable {
                 written.pools());
         node.apply(configuration, compiler.compile(configuration, revision + 1));
         revision++;
+        return configuration;
     }
 
     private static InetSocketAddress anyPort(InetSocketAddress written) {

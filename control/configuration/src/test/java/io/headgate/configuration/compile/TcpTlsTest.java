@@ -8,6 +8,7 @@ import static io.headgate.configuration.compile.TcpTestbed.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.headgate.balance.BalanceEvent;
 import io.headgate.balance.EndpointHealth;
 import io.headgate.configuration.compile.TcpTestbed.Service;
 import io.headgate.pki.CertifiedKey;
@@ -35,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -328,6 +330,37 @@ final class TcpTlsTest {
         assertThat(testbed.events)
                 .filteredOn(ProxyEvent.TlsFailed.class::isInstance)
                 .hasSize(2);
+    }
+
+    @Test
+    void failedHandshakesEjectAnEndpointButThoseOfClientsDoNot() throws Exception {
+        var attempts = new AtomicInteger();
+        String clearText = testbed.endpoint(connection -> {
+            attempts.incrementAndGet();
+            greeting("not TLS at all").serve(connection);
+        });
+        String good = testbed.endpoint(overTls(testbed.serverKey, false, greeting("good")));
+        testbed.serve(
+                TLS + ", pool: p",
+                "p: { %s, policy: round-robin, ejection: { consecutive-failures: 2, base: 1h }, endpoints: [%s, %s] }"
+                        .formatted(VERIFIED, clearText, good));
+        for (int i = 0; i < 2; i++) {
+            Socket client = testbed.connect();
+            send(client, "not TLS either\n");
+            line(client);
+        }
+        assertThat(attempts).hasValue(0);
+
+        for (int i = 0; i < 6; i++) {
+            assertThat(line(testbed.connectTls(NAME))).isEqualTo("good");
+        }
+
+        assertThat(attempts).hasValue(2);
+        assertThat(testbed.events)
+                .filteredOn(event -> event instanceof ProxyEvent.Balance(var _, var _, BalanceEvent.Ejected _))
+                .singleElement()
+                .asString()
+                .contains(clearText.replace("'", ""));
     }
 
     @Test
