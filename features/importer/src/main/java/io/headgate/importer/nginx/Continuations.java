@@ -21,6 +21,9 @@ final class Continuations {
     /** Each one adds routes, and a script that appends to a variable in a loop would need ever more. */
     private static final int MAX_MARKS = 64;
 
+    /** A few copies of a route are easier to follow than a mark, and save an internal redirect. */
+    private static final int MAX_COPIES = 3;
+
     /** @param step the index of the next directive in the scope's block */
     record Continuation(
             String mark, NginxScope scope, int step, SymbolicRequest from, Map<String, ValueTemplate> variables) {
@@ -55,6 +58,30 @@ final class Continuations {
             untranslated.add(new Continuation(mark, scope, step, request.copy(request.branches), key.variables()));
             return mark;
         });
+    }
+
+    /**
+     * Whether a rewritten request should reach its location by a mark, although the location is known. Otherwise each
+     * rewrite gets a copy of the location's route.
+     */
+    static boolean isShorterThanCopy(SymbolicRequest request, NginxScope location) {
+        ServerVariables variables = request.server.variables;
+        return variables.internalRewrites() > MAX_COPIES
+                && LocationTranslator.pass(location).isPresent()
+                && !request.uri.equals(SymbolicRequest.PATH)
+                && !request.uriHasQuery
+                && !variables.passesOnVariables(request)
+                && request.variables.keySet().stream().noneMatch(name -> isNeededCapture(request, location, name));
+    }
+
+    /** Whether a variable is a capture that a location might read. A mark does not keep those. */
+    private static boolean isNeededCapture(SymbolicRequest request, NginxScope location, String name) {
+        ServerTranslator server = request.server;
+        return name.matches("[1-9]")
+                ? server.variables.isReadIn(location, name)
+                : !server.variables.sets(name)
+                        && !server.hostCaptures.containsKey(name)
+                        && server.translation.table(name).isEmpty();
     }
 
     /** Removes a continuation that has no routes yet. Translating it may add others. */

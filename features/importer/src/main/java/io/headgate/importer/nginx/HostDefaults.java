@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 
 /** Moves what most routes of a host repeat to the host, without changing any response. Confined to one import. */
 final class HostDefaults {
-    private static final List<String> FILTERS = List.of("compress", "max-body", "error-pages", "charset", "buffer");
+    private static final List<String> FILTERS =
+            List.of("compress", "max-body", "error-pages", "charset", "buffer", "locations");
 
     /** Headers that a response may have even if no endpoint generates it. */
     private static final Pattern GENERATED =
@@ -33,6 +34,9 @@ final class HostDefaults {
     /** Edits the host and its routes. */
     static void hoist(OutputMap host, List<OutputMap> routes) {
         var defaults = new HostDefaults(host, routes);
+        routes.stream()
+                .filter(route -> alwaysFails(route) && route.has("headers"))
+                .forEach(route -> route.map("headers").remove("success"));
         List.of("request", "response", "success").forEach(defaults::hoistHeaders);
         FILTERS.forEach(defaults::hoistFilter);
     }
@@ -52,10 +56,25 @@ final class HostDefaults {
         if (section.equals("request")) {
             return route.has("pool");
         }
-        boolean alwaysFails = route.get("respond") instanceof OutputMap respond
+        return !onlyRedirectsInternally(route)
+                && !route.has("drop")
+                && !(alwaysFails(route) && section.equals("success"));
+    }
+
+    private static boolean alwaysFails(OutputMap route) {
+        return route.get("respond") instanceof OutputMap respond
                 && respond.get("status") instanceof Long status
                 && status >= 400;
-        return !route.has("internal-redirect") && !route.has("drop") && !(alwaysFails && section.equals("success"));
+    }
+
+    private static boolean onlyRedirectsInternally(OutputMap route) {
+        return route.has("internal-redirect") || isFileTest(route);
+    }
+
+    /** Whether a route only selects one of two targets by the existence of a file. */
+    private static boolean isFileTest(OutputMap route) {
+        return route.get("files") instanceof OutputMap files
+                && Stream.of("found", "fallback").allMatch(key -> files.has(key) && !(files.get(key) instanceof Long));
     }
 
     /** A route that must not get the host's header removes it, which is exact only if it has no other source. */
@@ -119,9 +138,10 @@ final class HostDefaults {
     }
 
     private static boolean isIndifferent(OutputMap route, String filter) {
-        boolean hasNoResponseBody = route.has("redirect") || route.has("drop") || route.has("internal-redirect");
+        boolean hasNoResponseBody = route.has("redirect") || route.has("drop") || onlyRedirectsInternally(route);
         return (filter.equals("compress") && hasNoResponseBody)
-                || (filter.matches("charset|buffer") && !route.has("pool"));
+                || (filter.equals("error-pages") && isFileTest(route))
+                || (filter.matches("charset|buffer|locations") && !route.has("pool"));
     }
 
     /** Returns the value that most of the routes have for a key. */

@@ -1,17 +1,21 @@
 package io.headgate.importer.nginx;
 
 import io.headgate.importer.match.ConditionalRoute;
+import io.headgate.importer.match.MarkedRoutes;
 import io.headgate.importer.match.RequestCondition;
 import io.headgate.importer.match.RequestCondition.PathIs;
 import io.headgate.importer.match.RequestCondition.PathMatches;
 import io.headgate.importer.match.RequestCondition.PathStartsWith;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.UniqueNames;
+import io.headgate.importer.output.ValueTemplate;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Collects the routes of one host, and writes them as concisely as their meaning allows. Confined to one import. */
@@ -19,6 +23,9 @@ final class HostRoutes {
     /** Headers with which an endpoint controls nginx, and which nginx does not pass on. */
     private static final List<String> CONTROL_HEADERS =
             List.of("x-accel-buffering", "x-accel-charset", "x-accel-expires", "x-accel-limit-rate");
+
+    /** Fewer redirects are easier to read as routes of their own. */
+    private static final int MIN_JOINED = 3;
 
     private record Match(Set<RequestCondition> conditions, List<String> listeners) {}
 
@@ -29,6 +36,7 @@ final class HostRoutes {
     private final UniqueNames names = new UniqueNames();
     private final List<String> hiddenHeaders = new ArrayList<>(CONTROL_HEADERS);
     private final UniqueNames marks = new UniqueNames();
+    private final Map<Object, String> lists = new HashMap<>();
 
     /** The number of routes at the start that have a mark. */
     private int marked;
@@ -55,6 +63,16 @@ final class HostRoutes {
     /** Returns a new name for {@code match.mark}. */
     String mark(String preferredName) {
         return marks.claim(preferredName);
+    }
+
+    /** Returns the mark for a list of routes, which are added unless there is an equal list. */
+    String mark(String preferredName, RequestCondition onListeners, List<ConditionalRoute> list) {
+        return lists.computeIfAbsent(List.of(onListeners, list), _ -> {
+            String mark = mark(preferredName);
+            List<RequestCondition> conditions = List.of(MarkedRoutes.condition(mark), onListeners);
+            addMarked(list.stream().map(route -> route.under(conditions)).toList());
+            return mark;
+        });
     }
 
     /** Adds routes that match a mark. They go before the others, which would match the same requests. */
@@ -95,7 +113,53 @@ final class HostRoutes {
             hiddenHeaders.forEach(header -> host.map("headers").map("response").add("remove", header));
         }
         written.stream().filter(route -> route.has("split")).forEach(route -> route.remove("pool"));
-        host.put("routes", written);
+        host.put("routes", withJoinedSlashRedirects(written));
+    }
+
+    /** Replaces each run of routes that only append a slash to their path with one route for all those paths. */
+    private static List<OutputMap> withJoinedSlashRedirects(List<OutputMap> routes) {
+        List<OutputMap> joined = new ArrayList<>();
+        int start = 0;
+        while (start < routes.size()) {
+            Optional<OutputMap> common = asSlashRedirect(routes.get(start));
+            int end = start + 1;
+            while (common.isPresent() && end < routes.size() && common.equals(asSlashRedirect(routes.get(end)))) {
+                end++;
+            }
+            List<OutputMap> run = routes.subList(start, end);
+            if (run.size() < MIN_JOINED) {
+                joined.addAll(run);
+            } else {
+                OutputMap route = common.orElseThrow();
+                run.forEach(route::commentsOf);
+                route.map("match")
+                        .put(
+                                "path",
+                                run.stream()
+                                        .map(each -> each.map("match").map("path"))
+                                        .toList());
+                joined.add(route);
+            }
+            start = end;
+        }
+        return joined;
+    }
+
+    /** Returns a redirect from an exact path to that path with a slash, in a form that is equal for all such paths. */
+    private static Optional<OutputMap> asSlashRedirect(OutputMap route) {
+        if (route.get("match") instanceof OutputMap match
+                && match.get("path") instanceof OutputMap path
+                && path.get("exact") instanceof String exact
+                && exact.matches("[\\w/.~-]+")
+                && route.get("redirect") instanceof OutputMap redirect
+                && (exact + "/").equals(redirect.get("path"))) {
+            OutputMap general = route.copy();
+            general.map("match").put("path", List.of());
+            general.map("redirect")
+                    .put("path", ValueTemplate.variable("decoded-path").plus("/"));
+            return Optional.of(general);
+        }
+        return Optional.empty();
     }
 
     private static OutputMap written(OutputMap start, ConditionalRoute route) {

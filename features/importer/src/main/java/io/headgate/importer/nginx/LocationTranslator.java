@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -141,18 +142,24 @@ final class LocationTranslator {
     /** Runs the script again for each result of the test, and returns the route that selects between the two. */
     private OutputMap testFile(RewriteScript.Outcome.AskForFile question, SymbolicRequest before, int step) {
         NginxDirective test = question.directive().use();
-        SymbolicRequest found = assuming(before, question.test(), true);
-        SymbolicRequest missing = assuming(before, question.test(), false);
-        OutputMap ifFound = new LocationTranslator(found).fromStep(step);
-        OutputMap ifMissing = new LocationTranslator(missing).fromStep(step);
-        if (ifFound.equals(ifMissing) && Objects.equals(found.capturing, missing.capturing)) {
-            request.capturing = found.capturing;
-            return ifFound;
+        List<ConditionalRoute> found = routes(assuming(before, question.test(), true), it -> it.fromStep(step));
+        List<ConditionalRoute> missing = routes(assuming(before, question.test(), false), it -> it.fromStep(step));
+        if (found.size() == 1 && found.equals(missing)) {
+            request.capturing = found.getFirst().capturing();
+            return found.getFirst().body();
         }
         request.trail.add(test);
         OutputMap files = question.test().files(request, test);
-        files.put("found", adopt("found", found, ifFound));
-        return OutputMap.of("files", files.put("fallback", adopt("missing", missing, ifMissing)));
+        files.put("found", adopt("found", found));
+        return OutputMap.of("files", files.put("fallback", adopt("missing", missing)));
+    }
+
+    /** Translates what follows an internal redirect, so that its conditions do not multiply the route before it. */
+    private static List<ConditionalRoute> routes(SymbolicRequest from, Function<LocationTranslator, OutputMap> rest) {
+        return from.branches.explore(List.of(), run -> {
+            SymbolicRequest request = from.copy(run);
+            return List.of(request.route(rest.apply(new LocationTranslator(request))));
+        });
     }
 
     private static SymbolicRequest assuming(SymbolicRequest before, FileCheck test, boolean result) {
@@ -182,7 +189,8 @@ final class LocationTranslator {
                 || request.uri.equals(SymbolicRequest.PATH)
                 || server.variables.passesOnVariables(request)) {
             Optional<Candidate> next = server.locations.find(path);
-            if (next.isPresent()) {
+            if (next.isPresent()
+                    && !Continuations.isShorterThanCopy(request, next.get().scope())) {
                 request.moveTo(next.get().scope(), rewrite);
                 request.ifMissing = null;
                 return located(next.get());
@@ -345,6 +353,10 @@ final class LocationTranslator {
         redirected.isErrorPage |= directive.name().equals("error_page");
         redirected.moveTo(location, directive);
         redirected.trail.add(location.block().use());
+        if (directive.name().equals("try_files")) {
+            return adopt(name, routes(redirected, it -> it.guarded(it::script)));
+        }
+        // Only an error page with a route as its target keeps the method and the body.
         var translator = new LocationTranslator(redirected);
         return adopt(name, redirected, translator.guarded(translator::script));
     }
@@ -388,10 +400,18 @@ final class LocationTranslator {
         return redirected;
     }
 
-    /** Returns the target for a route that this one continues in: the route's name, or the target that it has. */
     private Object adopt(String name, SymbolicRequest redirected, OutputMap body) {
+        return adopt(name, List.of(redirected.route(body)));
+    }
+
+    /** Returns the target for the routes that this one continues in: a mark, a name, or the target that they have. */
+    private Object adopt(String name, List<ConditionalRoute> routes) {
+        if (routes.size() > 1) {
+            return OutputMap.of("mark", server.routes.mark(name, server.onListeners(_ -> true), routes));
+        }
+        OutputMap body = routes.getFirst().body();
         Object onward = body.get("internal-redirect");
-        RequestCondition capturing = redirected.capturing;
+        RequestCondition capturing = routes.getFirst().capturing();
         if (onward != null
                 && !body.has("access")
                 && !body.has("auth")
@@ -401,6 +421,6 @@ final class LocationTranslator {
             }
             return onward;
         }
-        return OutputMap.of("route", server.routes.name(name, redirected.route(body)));
+        return OutputMap.of("route", server.routes.name(name, routes.getFirst()));
     }
 }

@@ -398,6 +398,9 @@ final class RewriteScript {
             return false;
         } else if (words.getLast().matches("\\$(document|realpath)_root/?\\$fastcgi_script_name")) {
             return true;
+        } else if (test.children("rewrite").size() > 2) {
+            // Each rewrite would need a copy of the handler.
+            return false;
         }
         List<NginxDirective> script = scope.block().children().stream()
                 .filter(directive -> directive.name().matches("if|rewrite|return|break|try_files"))

@@ -3,11 +3,10 @@ package io.headgate.importer.nginx;
 import io.headgate.importer.match.BranchExplorer;
 import io.headgate.importer.match.ConditionalRoute;
 import io.headgate.importer.match.KnownText;
+import io.headgate.importer.match.MarkedRoutes;
 import io.headgate.importer.match.RequestCondition;
 import io.headgate.importer.match.RequestCondition.AllOf;
-import io.headgate.importer.match.RequestCondition.KeyIs;
 import io.headgate.importer.match.RequestCondition.ListenerIn;
-import io.headgate.importer.match.RequestCondition.Unless;
 import io.headgate.importer.match.Truth;
 import io.headgate.importer.nginx.Continuations.Continuation;
 import io.headgate.importer.nginx.LocationOrder.Candidate;
@@ -101,39 +100,14 @@ final class ServerTranslator {
         List<RequestCondition> all = new ArrayList<>(conditions);
         all.add(new ListenerIn(names));
         BranchExplorer explorer = BranchExplorer.ofScript(scope.block().entry().at(), names, translation.size);
-        List<ConditionalRoute> unmarked = new ArrayList<>(explorer.explore(all, this::serverScript));
+        var joined = new MarkedRoutes(explorer.explore(all, this::serverScript), conditions);
         for (Optional<Continuation> next = continuations.next(); next.isPresent(); next = continuations.next()) {
             Continuation continuation = next.get();
-            RequestCondition mark = new KeyIs("mark", continuation.mark());
-            List<ConditionalRoute> marked =
-                    explorer.explore(List.of(mark, new ListenerIn(names)), run -> continued(continuation, run));
-            if (!share(unmarked, marked, mark, conditions)) {
-                routes.addMarked(marked);
-            }
+            List<RequestCondition> marked = List.of(MarkedRoutes.condition(continuation.mark()), new ListenerIn(names));
+            joined.add(continuation.mark(), explorer.explore(marked, run -> continued(continuation, run)));
         }
-        routes.add(unmarked);
-    }
-
-    /**
-     * Lets the requests with a mark skip the routes of the server's script, if the routes after those are the ones that
-     * the mark needs. That saves a copy of all locations.
-     */
-    private static boolean share(
-            List<ConditionalRoute> unmarked,
-            List<ConditionalRoute> marked,
-            RequestCondition mark,
-            List<RequestCondition> ofServer) {
-        int start = unmarked.size() - marked.size();
-        List<ConditionalRoute> withoutMark = marked.stream()
-                .map(route -> route.withoutFirstCondition().under(ofServer))
-                .toList();
-        if (start < 0
-                || start > marked.size()
-                || !unmarked.subList(start, unmarked.size()).equals(withoutMark)) {
-            return false;
-        }
-        unmarked.subList(0, start).replaceAll(route -> route.under(List.of(new Unless(mark))));
-        return true;
+        routes.addMarked(joined.separate());
+        routes.add(joined.shared());
     }
 
     private List<ConditionalRoute> continued(Continuation continuation, BranchExplorer run) {

@@ -17,31 +17,34 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Where the directives of one server set and read variables, whatever the request. Confined to one import. */
+/** An index of the variables that a server's directives assign and read. Confined to one import. */
 final class ServerVariables {
-    /** The variables that have the same value after a rewrite. */
+    /** The built-in variables that a rewrite does not change. */
     private static final Pattern UNAFFECTED_BY_REWRITES = Pattern.compile(
             "host|scheme|https|request_method|request_uri|remote_addr|invalid_referer|(http|cookie|ssl|server)_\\w+");
 
-    /** A few conditions that select a destination are easier to read as routes than as a map. */
+    /** Up to this many conditional assignments of a destination become routes. More become a map. */
     private static final int MAX_BRANCHING_SETS = 2;
 
     private final NginxTranslation translation;
     private final Map<String, List<NginxDirective>> sets = new HashMap<>();
     private final Map<String, Integer> conditionalSets = new HashMap<>();
 
-    /** For each variable, the blocks in which it is set: a location, or the server outside of one. */
+    /** The locations that assign each variable. The server stands for directives outside any location. */
     private final Map<String, Set<NginxDirective>> setIn = new HashMap<>();
 
-    /** For each variable, the locations that read it. */
+    /** The locations that read each variable, in the same form. */
     private final Map<String, Set<NginxDirective>> readIn = new HashMap<>();
 
-    /** The paths to which files and error pages redirect internally. */
+    /** The fixed targets of the internal redirects of {@code try_files}, {@code index} and {@code error_page}. */
     private final Set<String> internalTargets = new TreeSet<>();
 
+    /** The variables that need a fixed value at import time, such as the address in {@code proxy_pass}. */
     private final Set<String> destinations;
+
     private final NginxDirective server;
     private final boolean scriptReadsTarget;
+    private int internalRewrites;
 
     ServerVariables(NginxTranslation translation, NginxScope scope) {
         this.translation = translation;
@@ -83,6 +86,9 @@ final class ServerVariables {
                 directive.args().forEach(index -> internalTargets.add(index.startsWith("/") ? index : "/" + index));
             } else if (directive.name().equals("root")) {
                 internalTargets.add("/index.html");
+            } else if (directive.name().equals("rewrite")
+                    && !directive.lastArg().matches("permanent|redirect|break")) {
+                internalRewrites++;
             }
             collect(directive, directive.name().equals("location") ? directive : owner, fixed);
         }
@@ -92,7 +98,7 @@ final class ServerVariables {
         return set.arg(0).replace("$", "").toLowerCase(Locale.ROOT);
     }
 
-    /** Returns variables together with all those from which {@code set} and maps derive them. */
+    /** Returns the variables and their transitive inputs through {@code set} and {@code map}. */
     private Set<String> sources(Stream<String> variables) {
         Queue<String> open = variables.collect(Collectors.toCollection(ArrayDeque::new));
         Set<String> all = new HashSet<>();
@@ -116,18 +122,27 @@ final class ServerVariables {
         return readIn.getOrDefault(variable, Set.of()).stream().anyMatch(block -> !block.equals(server));
     }
 
-    /** Whether a variable is a map of the path. */
+    boolean isReadIn(NginxScope location, String variable) {
+        return readIn.getOrDefault(variable, Set.of()).contains(location.block());
+    }
+
+    /** Returns the number of rewrites after which nginx may search for a location again. */
+    int internalRewrites() {
+        return internalRewrites;
+    }
+
+    /** Whether a variable is a {@code map} whose key derives from {@code $uri}. */
     boolean readsPath(String variable) {
         return translation.table(variable).isPresent()
                 && sources(Stream.of(variable)).contains("uri");
     }
 
-    /** Whether the conditions of the server's own script may have another result after a rewrite. */
+    /** Whether a server-level {@code if} tests a file, or a variable that a rewrite can change. */
     boolean scriptReadsTarget() {
         return scriptReadsTarget;
     }
 
-    /** Whether an {@code if} is one of a few that set a variable for an endpoint, a directory or the like. */
+    /** Whether an {@code if} needs its own routes because it assigns a destination, such as an endpoint or a root. */
     boolean selectsDestination(NginxDirective test) {
         return test.children("set").stream()
                 .map(ServerVariables::target)
@@ -135,7 +150,7 @@ final class ServerVariables {
                         destinations.contains(name) && conditionalSets.getOrDefault(name, 0) <= MAX_BRANCHING_SETS);
     }
 
-    /** Whether a request has a variable that a location reads without setting it, and that a rewrite would change. */
+    /** Whether a plain internal redirect would lose the value of a variable that another location reads. */
     boolean passesOnVariables(SymbolicRequest request) {
         return request.variables.entrySet().stream().anyMatch(variable -> {
             Set<NginxDirective> setters = setIn.getOrDefault(variable.getKey(), Set.of());
@@ -148,7 +163,10 @@ final class ServerVariables {
         });
     }
 
-    /** Whether a variable is empty because the {@code set} directives for it have not run. */
+    /**
+     * Whether the server assigns a variable that has no value at a location, so that it is empty there. Reports a
+     * difference if only other locations assign it.
+     */
     boolean isUnsetAt(NginxScope location, String variable) {
         Set<NginxDirective> setters = setIn.getOrDefault(variable, Set.of());
         if (!setters.contains(location.block()) && !setters.contains(server)) {
@@ -160,8 +178,8 @@ final class ServerVariables {
     }
 
     /**
-     * Reports an {@code if} of the server that tests a map of the path, if the map has a row for the target of an
-     * internal redirect. nginx keeps the value for the first path, and Headgate looks the new one up.
+     * Reports a server-level {@code if} that tests a map of {@code $uri} with an entry for the target of an internal
+     * redirect. nginx caches the map's value for the original path, whereas Headgate evaluates the map again.
      */
     void reportRepeatedLookup(SymbolicRequest request, NginxDirective test) {
         List<String> names =

@@ -30,17 +30,17 @@ public final class SourceComments {
     List<String> wordings(List<Ledger.Entry> directives) {
         List<String> texts = new ArrayList<>();
         List<String> places = new ArrayList<>();
-        String file = null;
+        SourceLine previous = null;
         for (Ledger.Entry directive : directives) {
             SourceLine at = directive.at();
-            String place = at.file().equals(file)
+            String place = previous != null && at.file().equals(previous.file())
                     ? String.valueOf(at.line())
                     : place(at).toString();
             texts.add(place + ": " + directive.text());
-            if (!place.equals(places.isEmpty() ? "" : places.getLast())) {
+            if (!at.equals(previous)) {
                 places.add(place);
             }
-            file = at.file();
+            previous = at;
         }
         String all = String.join(", ", places);
         return List.of(

@@ -26,6 +26,12 @@ public final class YamlWriter {
     /** A longer mapping is easier to read in block style. */
     private static final int MAX_FLOW_LINES = 3;
 
+    /** Mappings of up to this length can share a line with other items of their list. */
+    private static final int SHORT_ITEM = 36;
+
+    /** The items of a list of this length use flow style even if that saves a little less than half of their lines. */
+    private static final int LONG_LIST = 8;
+
     /** A shorter document fits on a screen, and needs no empty lines between its sections. */
     private static final int MIN_SPACED_LINES = 40;
 
@@ -53,7 +59,7 @@ public final class YamlWriter {
         Set<Integer> sections = new HashSet<>();
         SharedValues.in(document).entries().forEach((key, value) -> {
             sections.add(writer.lines.size());
-            writer.node(scalar(key) + ":", "", value, "");
+            writer.node(scalar(key) + ":", "", value, "", /* isInLongList= */ false);
         });
         var out = new StringBuilder();
         for (int i = 0; i < writer.lines.size(); i++) {
@@ -96,7 +102,7 @@ public final class YamlWriter {
      * @param indent the indentation of the key or the dash
      * @param previous the value before it in the same mapping or list
      */
-    private void node(String lead, String indent, Object written, Object previous) {
+    private void node(String lead, String indent, Object written, Object previous, boolean isInLongList) {
         Object value = unwrapped(written);
         String start = written instanceof Anchor anchor ? lead + " &" + anchor.name() : lead;
         List<?> children = children(value);
@@ -118,7 +124,9 @@ public final class YamlWriter {
                 lines.removeLast();
             }
             block(start, indent, value);
-            isWrapped = commented.isEmpty() && !isSection && wrap(first, start, value);
+            int count = lines.size() - first;
+            int half = (isInLongList && count > MAX_FLOW_LINES ? count + 1 : count) / 2;
+            isWrapped = commented.isEmpty() && !isSection && wrap(first, start, value, half);
         }
         if (own.hasComments() && !trail(first, isWrapped ? MAX_FLOW_LINES : 2, own)) {
             above(first, lead.substring(0, lead.length() - lead.stripLeading().length()), own, commentsOf(previous));
@@ -136,26 +144,27 @@ public final class YamlWriter {
         Object previous = "";
         if (value instanceof OutputMap map) {
             for (Map.Entry<String, Object> entry : map.entries().entrySet()) {
-                node(lead + scalar(entry.getKey()) + ":", inner, entry.getValue(), previous);
+                node(lead + scalar(entry.getKey()) + ":", inner, entry.getValue(), previous, /* isInLongList= */ false);
                 previous = entry.getValue();
                 lead = inner;
             }
         } else {
-            for (Object item : children(value)) {
-                node(inner + "-", inner, item, previous);
+            List<?> items = children(value);
+            for (Object item : items) {
+                node(inner + "-", inner, item, previous, items.size() >= LONG_LIST);
                 previous = item;
             }
         }
     }
 
-    /** Replaces the block that starts at a line with flow style, if that takes at most half as many lines. */
-    private boolean wrap(int first, String start, Object value) {
+    /** Replaces the block that starts at a line with flow style, if that takes at most {@code maxLines}. */
+    private boolean wrap(int first, String start, Object value, int maxLines) {
         List<String> parts;
-        int most = (lines.size() - first) / 2;
+        int most = maxLines;
         if (value instanceof OutputMap map) {
             parts = flowEntries(map).toList();
             most = Math.min(most, MAX_FLOW_LINES);
-        } else if (children(value).stream().noneMatch(OutputMap.class::isInstance)) {
+        } else if (children(value).stream().allMatch(it -> it instanceof String || flow(it).length() <= SHORT_ITEM)) {
             parts = children(value).stream().map(YamlWriter::flow).toList();
         } else {
             return false;

@@ -174,7 +174,7 @@ final class NginxMapsTest {
                 }
                 """));
 
-        assertThat(output).containsOnlyOnce("418").containsOnlyOnce("text:").containsOnlyOnce("/b${path}");
+        assertThat(output).containsOnlyOnce("418").containsOnlyOnce("410").containsOnlyOnce("/b${path}");
     }
 
     @Test
