@@ -1,6 +1,7 @@
 package io.headgate.importer.haproxy;
 
 import io.headgate.base.AddressText;
+import io.headgate.configuration.yaml.TextRule;
 import io.headgate.importer.haproxy.AclCondition.Subject;
 import io.headgate.importer.haproxy.AclCondition.Undecidable;
 import io.headgate.importer.haproxy.AclPattern.Mode;
@@ -69,11 +70,14 @@ record AclComparison(
                                 .toList()));
             case FetchedSample.Lookup lookup -> ofLookup(lookup);
             case FetchedSample.Rate rate -> StickCounters.exceeds(rate, texts);
+            case FetchedSample.Flag(var isSet) -> ofFlag(isSet);
             case FetchedSample.Count(var header, var countsLines) -> ofCount(header, countsLines);
             case FetchedSample.Target _ -> withPatterns(patterns -> new UrlComparison(this).of(patterns));
             case FetchedSample.Length _ -> ofLength();
             case FetchedSample.Version _ -> ofVersion();
-            case FetchedSample.Base _ -> ofBase();
+            case FetchedSample.Base(var path) ->
+                withPatterns(patterns -> AclCondition.anyOf(
+                        patterns.stream().map(each -> ofBase(each, path)).toList()));
             // Without a certificate, its fields match nothing in HAProxy, and are empty in Headgate.
             case FetchedSample.Part part
             when part.subject() == Subject.VARIABLE && part.name().startsWith("client-certificate.") ->
@@ -86,6 +90,15 @@ record AclComparison(
             case FetchedSample.NameAttribute attribute ->
                 withPatterns(patterns -> SubjectAttribute.test(attribute, patterns));
             case FetchedSample.Binary _ -> new Undecidable("Headgate compares a certificate's fields only as text.");
+        };
+    }
+
+    private AclCondition ofFlag(AclCondition isSet) {
+        return switch (String.join(" ", texts)) {
+            case "gt 0", "ge 1" -> isSet;
+            case "0", "eq 0" -> isSet.negate();
+            case "ge 0" -> AclCondition.always();
+            default -> method.equals("bool") ? isSet : new Undecidable("The importer compares gpc0 only with 0.");
         };
     }
 
@@ -227,12 +240,7 @@ record AclComparison(
         return AclCondition.anyOf(versions);
     }
 
-    private AclCondition ofBase() {
-        return withPatterns(patterns ->
-                AclCondition.anyOf(patterns.stream().map(this::ofBase).toList()));
-    }
-
-    private AclCondition ofBase(AclPattern pattern) {
+    private AclCondition ofBase(AclPattern pattern, FetchedSample path) {
         int slash = pattern.text().indexOf('/');
         if (pattern.mode() != Mode.EXACT && pattern.mode() != Mode.PREFIX) {
             return new Undecidable("Headgate cannot search the host and the path as one text.");
@@ -242,8 +250,8 @@ record AclComparison(
                     Subject.AUTHORITY, "", pattern.mode() == Mode.EXACT ? List.of() : List.of(pattern));
         }
         var host = new AclPattern(Mode.EXACT, pattern.text().substring(0, slash), pattern.ignoreCase());
-        var path = new AclPattern(pattern.mode(), pattern.text().substring(slash), pattern.ignoreCase());
-        return AclCondition.allOf(List.of(AclCondition.test(Subject.AUTHORITY, "", List.of(host)), ofPath(path)));
+        var rest = new AclComparison(method, ignoreCase, List.of(pattern.text().substring(slash)), mustBeExact, entry);
+        return AclCondition.allOf(List.of(AclCondition.test(Subject.AUTHORITY, "", List.of(host)), rest.of(path)));
     }
 
     private AclCondition ofPart(FetchedSample.Part part) {
@@ -254,27 +262,40 @@ record AclComparison(
         if (method.equals("found")) {
             return switch (subject) {
                 case PATH, METHOD, CLIENT -> AclCondition.always();
-                case VARIABLE -> UrlComparison.isEmpty(part.name()).negate();
+                case VARIABLE, ADDRESS -> UrlComparison.isEmpty(part.name()).negate();
                 default -> AclCondition.test(subject, part.name(), List.of(AclPattern.ANYTHING));
             };
         }
         if (subject == Subject.VARIABLE && part.name().equals("status") && isNumeric()) {
             return ofStatus();
         }
-        if (subject == Subject.CLIENT && method.matches("|ip")) {
-            return networks();
+        if ((subject == Subject.CLIENT || subject == Subject.ADDRESS) && method.matches("|ip")) {
+            return networks(subject, part.name());
         }
         if (part.name().equals("local-address")
                 && subject == Subject.VARIABLE
+                && method.matches("|ip")
                 && !texts.stream().allMatch(text -> text.matches("[0-9]+(\\.[0-9]+){3}"))) {
-            return new Undecidable("Headgate can compare the local address only with single IPv4 addresses.");
+            return networks(Subject.ADDRESS, part.name());
         }
-        if (subject == Subject.METHOD && method.matches("|str")) {
-            var names = texts.stream().map(text -> ignoreCase ? text.toUpperCase(Locale.ROOT) : text);
-            return AclCondition.test(subject, "", names.map(AclPattern::exactly).toList());
+
+        if (subject == Subject.METHOD) {
+            List<String> names = texts.stream()
+                    .map(text -> ignoreCase ? text.toUpperCase(Locale.ROOT) : text)
+                    .toList();
+            return method.matches("|str") && names.stream().allMatch(TextRule.METHOD::accepts)
+                    ? AclCondition.test(
+                            subject, "", names.stream().map(AclPattern::exactly).toList())
+                    : withPatterns(patterns -> AclCondition.test(Subject.VARIABLE, "method", patterns));
+        }
+        if (method.equals("len")
+                && subject != Subject.COOKIE
+                && subject != Subject.CLIENT
+                && subject != Subject.ADDRESS) {
+            return ofTextLength(part);
         }
         if (subject == Subject.CLIENT
-                || subject == Subject.METHOD
+                || subject == Subject.ADDRESS
                 || (subject == Subject.COOKIE && method.equals("reg"))) {
             return unknownMethod();
         }
@@ -283,6 +304,24 @@ record AclComparison(
                     part.folded() ? written.stream().map(AclPattern::inAnyCase).toList() : written;
             return subject == Subject.PATH ? ofPaths(patterns) : AclCondition.test(subject, part.name(), patterns);
         });
+    }
+
+    /** Translates {@code -m len} for short lengths, which an expression can count without backtracking. */
+    private AclCondition ofTextLength(FetchedSample.Part part) {
+        Matcher length = Pattern.compile("(?:(eq|g[te]|le) )?([0-9]{1,2})").matcher(String.join(" ", texts));
+        if (!length.matches() || part.subject() == Subject.PATH) {
+            return unknownMethod();
+        }
+        int count = Integer.parseInt(length.group(2));
+        String repetition = switch (Objects.requireNonNullElse(length.group(1), "eq")) {
+            case "gt" -> (count + 1) + ",";
+            case "ge" -> count + ",";
+            case "le" -> "0," + count;
+            default -> String.valueOf(count);
+        };
+        String regex = (part.subject() == Subject.HEADER_ITEM ? "^[^,]{" : "^.{") + repetition + "}$";
+        return AclCondition.test(
+                part.subject(), part.name(), List.of(new AclPattern(Mode.REGEX, regex, /* ignoreCase= */ false)));
     }
 
     private AclCondition ofPaths(List<AclPattern> patterns) {
@@ -326,7 +365,7 @@ record AclComparison(
                 : ODD_SPELLING.matcher(pattern.text());
     }
 
-    private AclCondition networks() {
+    private AclCondition networks(Subject subject, String name) {
         List<AclPattern> networks = new ArrayList<>();
         for (String text : texts) {
             Optional<String> network = network(text.equals("localhost") ? "127.0.0.1" : text);
@@ -335,7 +374,7 @@ record AclComparison(
             }
             networks.add(AclPattern.exactly(network.get()));
         }
-        return AclCondition.test(Subject.CLIENT, "", networks);
+        return AclCondition.test(subject, name, networks);
     }
 
     /** HAProxy also accepts netmasks, and addresses with bits beyond the prefix. */

@@ -17,6 +17,8 @@ sealed interface AclCondition {
         METHOD,
         /** The client's address; the patterns are networks. */
         CLIENT,
+        /** The address in the variable that the test names; the patterns are networks. */
+        ADDRESS,
         /** The {@code Host} header. */
         AUTHORITY,
         /** The {@code Host} header without its port. */

@@ -61,6 +61,7 @@ final class AclMatchWriter {
         return switch (test.subject()) {
             case METHOD -> List.of(OutputMap.of("method", texts));
             case CLIENT -> List.of(OutputMap.of("client", texts));
+            case ADDRESS -> throw new IllegalArgumentException("test: " + test + " (expected: a lookup in a map)");
             case CERTIFICATE -> List.of(OutputMap.of("client-certificate", true));
             case PATH -> {
                 List<OutputMap> paths =

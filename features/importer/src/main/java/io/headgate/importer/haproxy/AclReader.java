@@ -1,5 +1,6 @@
 package io.headgate.importer.haproxy;
 
+import io.headgate.importer.haproxy.AclCondition.Subject;
 import io.headgate.importer.haproxy.AclCondition.Undecidable;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -34,6 +35,7 @@ record AclReader(
             Map.entry("FALSE", "always_false"),
             Map.entry("HTTP", "req.proto_http"),
             Map.entry("WAIT_END", "wait_end"),
+            Map.entry("HTTP_CONTENT", "req.hdr_val(content-length) gt 0"),
             Map.entry("HTTP_1.0", "req.ver 1.0"),
             Map.entry("HTTP_1.1", "req.ver 1.1"),
             Map.entry("HTTP_2.0", "req.ver 2.0"),
@@ -163,6 +165,10 @@ record AclReader(
                     .map(users -> branch.isAuthenticated(users) ? AclCondition.always() : credentials.apply(users))
                     .orElse(UNKNOWN_CREDENTIALS);
         }
+        if (rule.ruleSet().equals("http-response") && fetch.matches("(path|url)(,.*)?")) {
+            rule.line().entry().differs("HAProxy has no URL once the response arrives, so that test never holds.");
+            return AclCondition.never();
+        }
         Optional<AclCondition> guard = replacementGuard(fetch, method, patterns);
         if (guard.isPresent()) {
             return guard.get();
@@ -172,14 +178,49 @@ record AclReader(
         boolean followsMap = sample instanceof FetchedSample.Lookup
                 && rule.action().is("redirect")
                 && rule.action().words().stream().anyMatch(word -> word.contains(",map") || word.contains("var("));
-        BooleanSupplier mustBeExact = () -> !followsMap && rule.needsExactCondition(file);
+        // A client that connects directly chooses its server name as freely as its Host header.
+        boolean routesByName = rule.action().is("use_backend")
+                && fetch.startsWith("ssl_fc_sni")
+                && !branch.bind().isLocal()
+                && !branch.bind().options().has("accept-proxy")
+                && branch.certificates().exceptions().isEmpty();
+        BooleanSupplier mustBeExact = () -> !followsMap && !routesByName && rule.needsExactCondition(file);
         var comparison = new AclComparison(method, ignoreCase, patterns, mustBeExact, line.entry());
-        return patterns.size() > SampleMaps.MAX_INLINE_PATTERNS
+        AclCondition condition = patterns.size() > SampleMaps.MAX_INLINE_PATTERNS
                 ? file.longLists()
                         .computeIfAbsent(
                                 List.of(rule.line().entry(), line.entry(), start, line.words(), sample),
                                 _ -> comparison.of(sample))
                 : comparison.of(sample);
+        return condition.leaves().anyMatch(Undecidable.class::isInstance)
+                ? computed(sample, comparison).orElse(condition)
+                : condition;
+    }
+
+    /**
+     * Tests a text that maps compute from the request, such as a rewritten path. A map sees only one spelling of a
+     * path, so access must not depend on the result.
+     */
+    private Optional<AclCondition> computed(FetchedSample sample, AclComparison comparison) {
+        boolean isComposed = sample instanceof FetchedSample.Text
+                || sample instanceof FetchedSample.Rewritten
+                || sample instanceof FetchedSample.Base;
+        if (!isComposed || branch.isTcp()) {
+            return Optional.empty();
+        }
+        boolean editsUrl = rule.editedParts()
+                .filter(parts -> parts.matches("path.*|query"))
+                .isPresent();
+        if (editsUrl ? branch.mayBeRestricted(file) : comparison.mustBeExact().getAsBoolean()) {
+            return Optional.empty();
+        }
+        return sample.template()
+                .flatMap(text -> branch.withoutGroups(text, file.maps()))
+                .flatMap(file.maps()::testable)
+                .map(variable -> {
+                    comparison.entry().differs("A map computes the value, from the decoded path if it needs one.");
+                    return comparison.of(FetchedSample.part(Subject.VARIABLE, variable));
+                });
     }
 
     /**

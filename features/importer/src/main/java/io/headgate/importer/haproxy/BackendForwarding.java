@@ -4,11 +4,11 @@ import io.headgate.importer.haproxy.KeywordOptions.Option;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.Units;
 import io.headgate.importer.output.ValueTemplate;
+import io.headgate.proxy.template.Template;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -53,7 +53,7 @@ final class BackendForwarding {
         if (FastCgiApp.isUsedBy(backend) && !FastCgiApp.addTo(route, file, branch, backend)) {
             return;
         }
-        BackendPools.expiredCookie(backend)
+        BackendAffinity.expiredCookie(backend)
                 .ifPresent(cookie -> branch.responseHeaders().add("set-cookie", ValueTemplate.literal(cookie)));
         setting(branch, "option http-buffer-request").ifPresent(line -> buffer(line, branch));
         compression(branch, route);
@@ -92,12 +92,13 @@ final class BackendForwarding {
         edits.simplify(branch.facts());
         backend.use("http-send-name-header").ifPresent(line -> serverName(line, backend, edits));
         edits.forget("host").ifPresent(host -> route.map("rewrite").put("host", host));
-        setting(branch, "option forwardfor").ifPresent(line -> forwardFor(line, edits));
+        setting(branch, "option forwardfor").ifPresent(line -> forwardFor(line, branch));
         backend.use("option forwarded").ifPresent(line -> edits.set("forwarded", forwarded(line)));
         setting(branch, "option originalto").ifPresent(line -> originalTo(line, edits));
         branch.frontend().use("unique-id-header").ifPresent(line -> {
             line.entry().differs("The value is Headgate's request id.");
-            edits.set(line.word(1).toLowerCase(Locale.ROOT), ValueTemplate.variable("request-id"));
+            AcceptedValues.headerName(line.word(1), line)
+                    .ifPresent(name -> edits.set(name, ValueTemplate.variable("request-id")));
         });
         omitIfStandard(edits, "x-forwarded-for", CLIENT);
         omitIfStandard(
@@ -111,31 +112,39 @@ final class BackendForwarding {
         }
     }
 
-    private static void forwardFor(HaproxyDirective line, HeaderRuleEdits edits) {
+    private static void forwardFor(HaproxyDirective line, RequestBranch branch) {
         var options = KeywordOptions.of(line, 2, Pattern.compile("except|header"));
-        String name = options.get("header")
-                .map(Option::value)
-                .orElse("x-forwarded-for")
-                .toLowerCase(Locale.ROOT);
+        Optional<String> name = AcceptedValues.headerName(
+                options.get("header").map(Option::value).orElse("x-forwarded-for"), line);
+        if (name.isEmpty()) {
+            return;
+        }
         if (options.has("if-none") || options.has("except")) {
             line.entry().differs("Headgate keeps a client's own X-Forwarded-For only if it is in trusted-proxies.");
         }
-        boolean isEdited = edits.edited(name).isPresent();
-        if (isEdited ? !options.has("if-none") : !name.equals("x-forwarded-for")) {
-            edits.add(name, CLIENT);
+        HeaderRuleEdits edits = branch.requestHeaders();
+        ValueTemplate client = branch.source().template().orElse(CLIENT);
+        boolean isEdited = edits.edited(name.get()).isPresent();
+        if (isEdited ? !options.has("if-none") : !name.get().equals("x-forwarded-for")) {
+            edits.add(name.get(), client);
+        } else if (!isEdited && !client.equals(CLIENT)) {
+            edits.set(name.get(), client);
         }
     }
 
     private static void serverName(HaproxyDirective line, HaproxySection backend, HeaderRuleEdits edits) {
-        String header = line.word(1).toLowerCase(Locale.ROOT);
-        Optional<String> name = BackendServer.onlyName(backend);
-        if (name.isPresent()) {
-            edits.set(header, ValueTemplate.literal(name.get()));
-            return;
-        }
-        line.entry().unsupported("A header cannot depend on the endpoint.");
-        if (!header.equals("host")) {
-            edits.remove(header);
+        boolean isHost = line.word(1).equalsIgnoreCase("host");
+        Optional<String> header = isHost ? Optional.of("host") : AcceptedValues.headerName(line.word(1), line);
+        Optional<ValueTemplate> name = BackendServer.onlyName(backend)
+                .map(ValueTemplate::literal)
+                .filter(value -> AcceptedValues.accepts(isHost ? Template.Kind.HOST : Template.Kind.HEADER, value));
+        if (header.isPresent() && name.isPresent()) {
+            edits.set(header.get(), name.get());
+        } else if (header.isPresent()) {
+            line.entry().unsupported("A header can name only the single server of a backend.");
+            if (!isHost) {
+                edits.remove(header.get());
+            }
         }
     }
 
@@ -143,7 +152,8 @@ final class BackendForwarding {
         var options = KeywordOptions.of(line, 2, Pattern.compile("except|header"));
         options.account(Pattern.compile("header"));
         String name = options.get("header").map(Option::value).orElse("x-original-to");
-        edits.add(name.toLowerCase(Locale.ROOT), ValueTemplate.variable("local-address"));
+        AcceptedValues.headerName(name, line)
+                .ifPresent(header -> edits.add(header, ValueTemplate.variable("local-address")));
     }
 
     private static ValueTemplate forwarded(HaproxyDirective line) {
@@ -229,14 +239,17 @@ final class BackendForwarding {
             List<String> types =
                     setting(branch, "compression type").or(() -> setting(branch, "compression type-res")).stream()
                             .flatMap(line -> line.wordsFrom(2).stream())
-                            .map(type -> type.replaceFirst(";.*", "").replaceFirst("/$", "/*"))
-                            .filter(type -> type.contains("/"))
+                            .map(type -> type.replaceFirst("[;,].*", "").replaceFirst("/$", "/*"))
+                            .filter(type -> type.matches("[\\w.+-]{1,60}/(\\*|[\\w.+-]{1,120})"))
                             .distinct()
                             .toList();
             route.map("compress")
                     .put("encodings", List.of("gzip"))
                     .put("types", types.isEmpty() ? List.of("*") : types);
             setting(branch, "compression direction response");
+            setting(branch, "compression minsize-res")
+                    .filter(line -> line.word(2).matches("[0-9]{1,9}"))
+                    .ifPresent(line -> route.map("compress").put("min-size", line.number(line.word(2))));
             setting(branch, "compression offload")
                     .ifPresent(_ -> branch.requestHeaders().remove("accept-encoding"));
         }

@@ -1,18 +1,24 @@
 package io.headgate.importer.haproxy;
 
+import io.headgate.configuration.yaml.TextRule;
 import io.headgate.importer.haproxy.KeywordOptions.Option;
+import io.headgate.importer.header.HeaderText;
 import io.headgate.importer.output.OutputMap;
+import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.IntPredicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -21,6 +27,14 @@ final class BackendHealth {
     private static final Pattern CHECK_OPTION =
             Pattern.compile("httpchk|smtpchk|ssl-hello-chk|(tcp|external|mysql|pgsql|redis|ldap|spop)-check");
     private static final Pattern CONNECT_VALUES = Pattern.compile("port|addr|sni|alpn|proto|comment");
+    private static final Pattern ABSOLUTE_URL = Pattern.compile("(?s)https?://([^/?]*)(.*)");
+
+    /** The options of {@code expect} that only change messages, or when a rule is evaluated. */
+    private static final Pattern EXPECT_OPTION =
+            Pattern.compile("min-recv|comment|on-(success|error)|status-code|tout-status");
+
+    private static final int MAX_STATUS_CHARACTERS = 128;
+    private static final Duration MIN_TIMEOUT = Duration.ofMillis(10);
     private static final Duration MIN_INTERVAL = Duration.ofMillis(100);
     private static final Duration MAX_INTERVAL = Duration.ofHours(1);
     private static final Duration MAX_TIMEOUT = Duration.ofMinutes(10);
@@ -31,13 +45,46 @@ final class BackendHealth {
     private final HaproxyFile file;
     private final HaproxySection backend;
     private final List<BackendServer> servers;
+    private final Map<HaproxyDirective, BackendServer> checkedByLine = new HashMap<>();
     private final OutputMap health = new OutputMap();
     private final List<OutputMap> steps = new ArrayList<>();
 
-    BackendHealth(HaproxyFile file, HaproxySection backend, List<BackendServer> servers) {
+    private BackendHealth(HaproxyFile file, HaproxySection backend, List<BackendServer> servers) {
         this.file = file;
         this.backend = backend;
         this.servers = servers;
+        servers.forEach(server -> checkedByLine.put(server.line(), server));
+    }
+
+    /** Returns the checks of a backend's servers. If they all {@code track} others, it returns the checks of those. */
+    static BackendHealth of(HaproxyFile file, HaproxySection backend, List<BackendServer> servers) {
+        List<BackendServer> checked = new ArrayList<>();
+        Set<HaproxySection> sections = new HashSet<>();
+        for (BackendServer server : servers) {
+            String[] name = server.options().value("track").split("/", 2);
+            Optional<HaproxySection> section = name.length == 2 ? file.backend(name[0]) : Optional.of(backend);
+            if (server.options().has("track") && section.isPresent()) {
+                sections.add(section.get());
+                BackendServer.of(section.get()).stream()
+                        .filter(other -> other.name().equals(name[name.length - 1])
+                                && other.options().has("check"))
+                        .flatMap(other -> server.checkedAs(other).stream())
+                        .limit(1)
+                        .forEach(checked::add);
+            }
+        }
+        if (checked.size() == servers.size() && sections.size() == 1) {
+            HaproxySection tracked = sections.iterator().next();
+            tracked.header().entry().translated();
+            servers.forEach(server -> server.line().entry().differs("The pool runs the tracked check itself."));
+            return new BackendHealth(file, tracked, checked);
+        }
+        servers.stream()
+                .flatMap(server -> server.options().get("track").stream())
+                .forEach(track -> track.entry()
+                        .unsupported(
+                                "All servers must track the same hosts in one other backend. Give the pool a check."));
+        return new BackendHealth(file, backend, servers);
     }
 
     /** Adds the key {@code health} if any server is checked. */
@@ -52,7 +99,15 @@ final class BackendHealth {
                 .forEach(server -> server.line().entry().differs("Headgate checks all endpoints of a pool."));
         BackendServer model = checked.getFirst();
         KeywordOptions connect = kind();
-        connect.get("port").ifPresent(port -> health.put("port", port.number()));
+        if (servers.stream().noneMatch(BackendServer::isSocket)) {
+            connect.get("port").flatMap(BackendHealth::port).ifPresent(port -> health.put("port", port));
+        } else {
+            connect.get("port").ifPresent(port -> port.entry().unsupported("A Unix socket has no port to check."));
+        }
+        if (health.has("body") && "HEAD".equals(health.get("method"))) {
+            health.put("method", "GET");
+            backend.use("option httpchk").ifPresent(line -> line.entry().differs("The check uses GET, to get a body."));
+        }
         if (!health.has("command")) {
             connection(model, connect, pool);
         }
@@ -62,9 +117,22 @@ final class BackendHealth {
 
     /** Adds what is specific to one endpoint. */
     void addTo(OutputMap endpoint, BackendServer server) {
-        if (!health.isEmpty() && !health.has("port") && !health.has("command")) {
-            server.options().get("port").ifPresent(port -> endpoint.put("health-port", port.number()));
+        if (!health.isEmpty() && !health.has("port") && !health.has("command") && !server.isSocket()) {
+            checkedByLine
+                    .getOrDefault(server.line(), server)
+                    .options()
+                    .get("port")
+                    .flatMap(BackendHealth::port)
+                    .ifPresent(port -> endpoint.put("health-port", port));
         }
+    }
+
+    private static Optional<Integer> port(Option port) {
+        if (port.value().matches("[0-9]{1,5}") && port.number() >= 1 && port.number() <= AcceptedValues.MAX_PORT) {
+            return Optional.of(port.number());
+        }
+        port.entry().unsupported("The port of a check must be a number from 1 to 65535.");
+        return Optional.empty();
     }
 
     /** Writes what the check does, and returns the options of its {@code connect} rule. */
@@ -80,7 +148,8 @@ final class BackendHealth {
             request(option.orElseThrow());
             return rules("http-check");
         }
-        if (kind.equals("external-check") && command.isPresent()) {
+        if (kind.equals("external-check")
+                && command.filter(line -> TextRule.FILE.accepts(line.word(2))).isPresent()) {
             command.get()
                     .entry()
                     .differs("The program gets HAPROXY_SERVER_ADDR and HAPROXY_SERVER_PORT, but no arguments.");
@@ -94,7 +163,9 @@ final class BackendHealth {
             case "mysql-check", "pgsql-check" -> {
                 HaproxyDirective line = option.orElseThrow();
                 health.put("tcp", kind.equals("mysql-check") ? "mysql" : "postgresql");
-                if (line.is("option " + kind + " user")) {
+                if (line.is("option " + kind + " user") && !line.word(3).matches("[ -~]{1,63}")) {
+                    line.entry().unsupported("The user of a check has at most 63 ASCII characters.");
+                } else if (line.is("option " + kind + " user")) {
                     health.put("user", line.word(3));
                     line.entry().differs("The check also passes if the server denies the login.");
                 }
@@ -104,10 +175,10 @@ final class BackendHealth {
                 expect("+PONG", /* isHex= */ false);
             }
             case "smtpchk" -> {
-                List<String> greeting = option.orElseThrow().wordsFrom(2);
+                String greeting = String.join(" ", option.orElseThrow().wordsFrom(2));
                 expect("220", /* isHex= */ false);
                 send(
-                        (greeting.size() == 2 ? String.join(" ", greeting) : "HELO localhost") + "\r\n",
+                        (greeting.matches("\\S{1,64} .{1,255}") ? greeting : "HELO localhost") + "\r\n",
                         /* isHex= */ false);
                 expect("250", /* isHex= */ false);
                 send("QUIT\r\n", /* isHex= */ false);
@@ -155,6 +226,7 @@ final class BackendHealth {
         String data = line.word(expects ? 3 : 2);
         if (data.isEmpty()
                 || data.length() > MAX_STEP_CHARACTERS
+                || (kind.endsWith("binary") && !data.matches("(\\p{XDigit}{2})+"))
                 || (kind.equals("rstring") && !WholeRegex.quote(data).equals(data))) {
             return false;
         }
@@ -171,8 +243,12 @@ final class BackendHealth {
 
     private void request(HaproxyDirective option) {
         List<String> words = option.wordsFrom(2);
-        health.put("http", words.isEmpty() ? "/" : words.get(Math.min(1, words.size() - 1)));
-        health.put("method", words.size() > 1 ? words.getFirst() : "OPTIONS").put("status", "200-399");
+        path(words.isEmpty() ? "/" : words.get(Math.min(1, words.size() - 1)), option);
+        method(words.size() > 1 ? words.getFirst() : "OPTIONS", option);
+        health.put("status", "200-399");
+        if (words.size() == 4 && !words.get(2).contains("\n")) {
+            header("host", words.get(3), option);
+        }
         // Before version 2.2, headers were appended to the version.
         String.join(" ", option.wordsFrom(4))
                 .lines()
@@ -180,16 +256,48 @@ final class BackendHealth {
                 .map(line -> line.split(":", 2))
                 .forEach(field -> {
                     if (field.length == 2) {
-                        header(field[0], field[1].strip());
+                        header(field[0].strip(), field[1].strip(), option);
                     }
                 });
+    }
+
+    private void path(String target, HaproxyDirective line) {
+        Matcher absolute = ABSOLUTE_URL.matcher(target);
+        String path = target;
+        if (absolute.matches()) {
+            header("host", absolute.group(1), line);
+            path = absolute.group(2);
+        }
+        path = HeaderText.percentEncoded(ValueTemplate.literal(path.equals("*") ? "" : path))
+                .text();
+        path = path.startsWith("/") ? path : "/" + path;
+        if (path.length() > MAX_STEP_CHARACTERS) {
+            line.entry().unsupported("The path of a check has at most 1024 characters, so it requests /.");
+            path = "/";
+        } else if (!path.equals(target)) {
+            line.entry().differs("The check requests " + path + ".");
+        }
+        health.put("http", path);
+    }
+
+    private void method(String written, HaproxyDirective line) {
+        String method = written.toUpperCase(Locale.ROOT);
+        if (!TextRule.METHOD.accepts(method) || method.equals("CONNECT")) {
+            line.entry().unsupported("A check cannot have the method " + written + ", so it uses GET.");
+            method = "GET";
+        } else if (!method.equals(written)) {
+            line.entry().differs("The method is sent in upper case.");
+        }
+        health.put("method", method);
     }
 
     private KeywordOptions rules(String keyword) {
         var connect = new KeywordOptions(List.of());
         Set<String> seen = new HashSet<>();
         boolean isFirstConnection = true;
-        for (HaproxyDirective line : backend.ownOrInherited(keyword)) {
+        boolean acceptsNotFound = true;
+        for (HaproxyDirective written : backend.ownOrInherited(keyword)) {
+            HaproxyDirective line = withoutExpectOptions(written);
             String rule = line.word(1);
             line.entry().translated();
             if (rule.equals("connect") && seen.add(rule)) {
@@ -199,33 +307,53 @@ final class BackendHealth {
                 send(line);
             } else if (line.is("http-check expect")) {
                 expect(line, /* isFirst= */ seen.add(rule));
+            } else if (line.is("http-check disable-on-404")) {
+                line.entry().differs("The status 404 fails the check, so sticky sessions leave the endpoint too.");
+                acceptsNotFound = false;
             } else if (!rule.equals("comment") && !(line.is("tcp-check") && isFirstConnection && addStep(line))) {
                 isFirstConnection &= !rule.equals("connect");
                 line.entry()
-                        .unsupported(
-                                "A check is one request, or one connection with literal data. Use health.command for more.");
+                        .unsupported("A check is one request, or one connection with literal data."
+                                + " Use health.command for more.");
             }
         }
+        if (!acceptsNotFound && health.get("status") instanceof String list && isListed(404, list)) {
+            putStatuses(status -> status != 404 && isListed(status, list), backend.header());
+        }
         return connect;
+    }
+
+    private static HaproxyDirective withoutExpectOptions(HaproxyDirective line) {
+        List<String> words = new ArrayList<>(line.words());
+        while (line.word(1).equals("expect")
+                && words.size() > 4
+                && EXPECT_OPTION.matcher(words.get(2)).matches()) {
+            words.subList(2, 4).clear();
+        }
+        return new HaproxyDirective(words, line.entry());
     }
 
     private void send(HaproxyDirective line) {
         for (int i = 2; i < line.words().size(); i += 2) {
             switch (line.word(i)) {
-                case "meth" -> health.put("method", line.word(i + 1));
-                case "uri" -> health.put("http", line.word(i + 1));
-                case "hdr" -> header(line.word(++i), line.word(i + 1));
+                case "meth" -> method(line.word(i + 1), line);
+                case "uri" -> path(line.word(i + 1), line);
+                case "hdr" -> header(line.word(++i), line.word(i + 1).strip(), line);
                 case "ver", "comment" -> {}
                 default -> line.entry().unsupported("A check cannot send " + line.word(i) + ".");
             }
         }
     }
 
-    private void header(String name, String value) {
-        if (name.equalsIgnoreCase("host")) {
-            health.put("host", value.replaceFirst(":[0-9]+$", ""));
-        } else if (!name.matches("(?i)connection|content-length|te|upgrade")) {
-            health.map("headers").put(name.toLowerCase(Locale.ROOT), value);
+    private void header(String written, String value, HaproxyDirective line) {
+        String name = written.toLowerCase(Locale.ROOT).replaceFirst(":$", "");
+        String host = value.replaceFirst("\\.?(:[0-9]+)?$", "");
+        if (name.equals("host") && TextRule.HOST.accepts(host)) {
+            health.put("host", host);
+        } else if (AcceptedValues.isEditableHeader(name) && TextRule.FIELD_VALUE.accepts(value)) {
+            health.map("headers").put(name, value);
+        } else if (!HeaderActions.HOP_BY_HOP.matcher(name).matches()) {
+            line.entry().unsupported("The check is sent without its header " + written + ", which is malformed.");
         }
     }
 
@@ -236,18 +364,15 @@ final class BackendHealth {
         boolean isText = kind.equals("string")
                 || (kind.equals("rstring") && WholeRegex.quote(pattern).equals(pattern));
         Optional<WholeRegex> regex = WholeRegex.ofSearch(pattern, /* ignoreCase= */ false);
-        if (isText && !negated && !health.has("body")) {
+        if (isText && !negated && !health.has("body") && pattern.length() <= MAX_STEP_CHARACTERS) {
             health.put("body", pattern);
             if (isFirst) {
                 health.put("status", "200-599");
             }
         } else if (kind.equals("status") && pattern.matches("[0-9]{3}([-,][0-9]{3})*")) {
-            health.put("status", statuses(status -> isListed(status, pattern) != negated));
+            putStatuses(status -> isListed(status, pattern) != negated, line);
         } else if (kind.equals("rstatus") && regex.isPresent()) {
-            health.put(
-                    "status",
-                    statuses(
-                            status -> String.valueOf(status).matches(regex.get().regex()) != negated));
+            putStatuses(status -> String.valueOf(status).matches(regex.get().regex()) != negated, line);
         } else {
             line.entry().unsupported("A check can expect statuses, and one literal text in the body.");
         }
@@ -259,8 +384,8 @@ final class BackendHealth {
                         && status <= Integer.parseInt(range.substring(range.length() - 3)));
     }
 
-    /** Returns the accepted statuses as text such as {@code 200-299,404}. */
-    private static String statuses(IntPredicate accepts) {
+    /** Writes the accepted statuses as text such as {@code 200-299,404}. */
+    private void putStatuses(IntPredicate accepts, HaproxyDirective line) {
         var ranges = new StringJoiner(",");
         for (int status = 200; status < 600; status++) {
             if (accepts.test(status)) {
@@ -271,13 +396,18 @@ final class BackendHealth {
                 ranges.add(first == status ? String.valueOf(first) : first + "-" + status);
             }
         }
-        return ranges.toString();
+        if (ranges.length() == 0 || ranges.length() > MAX_STATUS_CHARACTERS) {
+            line.entry().unsupported("A check expects a short list of statuses from 200 to 599.");
+        } else {
+            health.put("status", ranges.toString());
+        }
     }
 
     /** HAProxy uses the server's TLS and PROXY settings for a check only if that goes to the server's own port. */
     private void connection(BackendServer model, KeywordOptions connect, OutputMap pool) {
         KeywordOptions options = model.options();
-        boolean isSeparate = options.has("port") || connect.has("port");
+        boolean isSeparate = connect.has("port")
+                || servers.stream().anyMatch(server -> server.options().has("port"));
         if (options.has("check-ssl") || connect.has("ssl")) {
             if (!pool.has("tls")) {
                 health.put("tls", model.tls(file));
@@ -298,7 +428,7 @@ final class BackendHealth {
             backend.use("timeout check")
                     .ifPresent(line -> line.entry().differs("It is reduced to the check interval."));
         }
-        health.put("interval", interval).put("timeout", timeout);
+        health.put("interval", interval).put("timeout", Collections.max(List.of(timeout, MIN_TIMEOUT)));
         options.get("fall").ifPresent(count -> health.put("unhealthy", Math.clamp(count.number(), 1, 100)));
         options.get("rise").ifPresent(count -> health.put("healthy", Math.clamp(count.number(), 1, 100)));
         Stream.of("fastinter", "downinter")

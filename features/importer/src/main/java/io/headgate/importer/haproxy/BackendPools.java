@@ -4,24 +4,23 @@ import io.headgate.importer.haproxy.KeywordOptions.Option;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.Units;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Translates backends to pools, when a route first uses them. Used for one import. */
 final class BackendPools {
     private static final int MAX_BACKUP_LEVEL = 8;
+    private static final int MAX_FAILURES = 1_000;
     private static final int MAX_WEIGHT = 1_000;
     private static final int MAX_CONNECTIONS = 1_000_000;
     private static final int DEFAULT_REQUESTS = 1_000;
     private static final int DEFAULT_LISTENER_CONNECTIONS = 10_000;
-    private static final Pattern COOKIE_VALUES = Pattern.compile("domain|maxidle|maxlife|attr");
 
     /**
      * A backend as a route uses it.
@@ -67,17 +66,18 @@ final class BackendPools {
         }
         List<BackendServer> servers = List.copyOf(endpoints.values());
         var pool = new OutputMap().source(backend.header().entry());
-        backend.use("balance").ifPresent(line -> policy(line, pool));
-        persistence(backend, servers, pool);
+        var affinity = new BackendAffinity(backend, servers, use.isTcp() || !backend.isHttp());
+        affinity.addTo(pool);
         transport(use, servers, pool);
-        var health = new BackendHealth(file, backend, servers);
+        var health = BackendHealth.of(file, backend, servers);
         health.addTo(pool);
         resilience(backend, servers, pool);
-        boolean fillsInOrder = use.preferred().isEmpty()
-                && backend.use("balance")
-                        .filter(line -> line.is("balance first"))
-                        .isPresent();
+        if (!use.isTcp()) {
+            pool.map("timeouts").put("read", "per-try");
+        }
+        boolean fillsInOrder = use.preferred().isEmpty() && affinity.usesOneServer();
         int backups = 0;
+        int active = 0;
         for (var endpoint : endpoints.entrySet()) {
             BackendServer server = endpoint.getValue();
             boolean isBackup = use.preferred().isEmpty()
@@ -86,9 +86,10 @@ final class BackendPools {
             OutputMap item = endpoint(endpoint.getKey(), server, server.name().equals(use.preferred()));
             health.addTo(item, server);
             if (isBackup) {
-                item.put("backup", backupLevel(use, server, ++backups));
-            } else if (fillsInOrder && !server.equals(servers.getFirst())) {
-                item.put("backup", Math.min(++backups, MAX_BACKUP_LEVEL));
+                int before = fillsInOrder ? Math.max(0, affinity.activeServers() - 1) : 0;
+                item.put("backup", Math.min(before + backupLevel(use, server, ++backups), MAX_BACKUP_LEVEL));
+            } else if (fillsInOrder && active++ > 0) {
+                item.put("backup", Math.min(active - 1, MAX_BACKUP_LEVEL));
             }
             pool.add("endpoints", item.equals(OutputMap.of("address", endpoint.getKey())) ? endpoint.getKey() : item);
         }
@@ -122,75 +123,6 @@ final class BackendPools {
             server.line().entry().differs("Headgate has " + MAX_BACKUP_LEVEL + " backup levels; this shares the last.");
         }
         return Math.min(position, MAX_BACKUP_LEVEL);
-    }
-
-    private static void policy(HaproxyDirective line, OutputMap pool) {
-        String algorithm = line.word(1);
-        switch (algorithm.replaceFirst("\\(.*", "")) {
-            case "roundrobin", "static-rr" -> {}
-            case "first" ->
-                line.entry()
-                        .differs(
-                                "A server gets requests only while those before it are down, and not when they are full.");
-            case "leastconn" -> pool.put("policy", "least-request");
-            case "random" -> pool.put("policy", "random");
-            case "source" -> pool.put("policy", "maglev").put("hash", "source");
-            case "uri" -> pool.put("policy", "maglev").put("hash", "path");
-            case "hdr" ->
-                pool.put("policy", "maglev").put("hash", algorithm.replaceFirst("hdr\\((.*)\\)", "header:$1"));
-            default ->
-                line.entry().unsupported("The pool uses round-robin. Choose another policy if that does not suit.");
-        }
-    }
-
-    private static void persistence(HaproxySection backend, List<BackendServer> servers, OutputMap pool) {
-        Optional<HaproxyDirective> cookie = backend.isHttp() ? backend.use("cookie") : Optional.empty();
-        if (cookie.isPresent()) {
-            HaproxyDirective line = cookie.get();
-            var options = KeywordOptions.of(line, 2, COOKIE_VALUES);
-            if (!hasCookieValues(line, servers)) {
-                line.entry().differs("No server has a cookie value, so there is no persistence.");
-                return;
-            }
-            // In the other modes, the cookie of this name is the application's.
-            String name = line.word(1) + (options.has("insert") ? "" : "-endpoint");
-            line.entry()
-                    .differs("Headgate sets a signed cookie " + name + ", so existing sessions are balanced again.");
-            pool.map("persistence").put("cookie", name);
-            options.get("maxlife").ifPresent(life -> pool.map("persistence").put("ttl", life.time()));
-            return;
-        }
-        for (HaproxyDirective line : backend.all("stick")) {
-            Matcher key = Pattern.compile(
-                            "(?:on|match|store-request) (?:src|(?:req\\.)?hdr\\(([\\w-]+)\\))(?: table \\S+)?")
-                    .matcher(String.join(" ", line.wordsFrom(1)));
-            if (key.matches()) {
-                line.entry().translated();
-                pool.put(
-                        "persistence",
-                        key.group(1) == null ? OutputMap.of("source", true) : OutputMap.of("header", key.group(1)));
-            }
-        }
-    }
-
-    private static boolean hasCookieValues(HaproxyDirective cookie, List<BackendServer> servers) {
-        return cookie.wordsFrom(2).contains("dynamic")
-                || servers.stream().anyMatch(server -> server.options().has("cookie"));
-    }
-
-    /** Returns the header with which HAProxy deletes its persistence cookie if the servers have no values for it. */
-    static Optional<String> expiredCookie(HaproxySection backend) {
-        return backend.use("cookie")
-                .filter(line -> line.words().contains("insert") && !line.words().contains("postonly"))
-                .filter(line -> !hasCookieValues(line, BackendServer.of(backend)))
-                .map(line -> {
-                    var options = KeywordOptions.of(line, 2, COOKIE_VALUES);
-                    return line.word(1) + "=; Expires=Thu, 01-Jan-1970 00:00:01 GMT; path=/"
-                            + (options.has("domain") ? "; domain=" + options.value("domain") : "")
-                            + (options.has("httponly") ? "; HttpOnly" : "")
-                            + (options.has("secure") ? "; Secure" : "")
-                            + (options.has("attr") ? "; " + options.value("attr") : "");
-                });
     }
 
     /** Writes what HAProxy sets for each server and Headgate for the pool. */
@@ -243,15 +175,23 @@ final class BackendPools {
             pool.map("ejection")
                     .put(
                             "consecutive-failures",
-                            first.get("error-limit").map(Option::number).orElse(10));
+                            Math.clamp(
+                                    first.get("error-limit").map(Option::number).orElse(10), 1, MAX_FAILURES));
         } else {
             pool.put("ejection", "off");
         }
         if (pool.has("health") && first.value("on-marked-down").equals("shutdown-sessions")) {
             pool.put("close-when-down", true);
         }
-        first.get("slowstart").ifPresent(option -> pool.put("slow-start", option.time()));
-        backend.timeout("connect").ifPresent(time -> pool.map("timeouts").put("connect", Units.timeout(time)));
+        first.get("slowstart")
+                .filter(option -> option.time().isPositive())
+                .ifPresent(option -> pool.put(
+                        "slow-start",
+                        AcceptedValues.within(
+                                option.time(), Duration.ofMillis(100), Duration.ofHours(1), option.entry())));
+        backend.timeout("connect")
+                .map(time -> Collections.max(List.of(time, Duration.ofMillis(10))))
+                .ifPresent(time -> pool.map("timeouts").put("connect", Units.timeout(time)));
         List<Integer> limits = servers.stream()
                 .map(server ->
                         server.options().get("maxconn").map(Option::number).orElse(0))

@@ -1,12 +1,16 @@
 package io.headgate.importer.haproxy;
 
+import io.headgate.configuration.yaml.TextRule;
 import io.headgate.importer.haproxy.KeywordOptions.Option;
 import io.headgate.importer.output.OutputMap;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A {@code server} or {@code server-template} line.
@@ -25,11 +29,15 @@ record BackendServer(HaproxyDirective line, String name, String address, Keyword
             + "|cookie|disabled|enabled|error-limit|fall|(down|fast)?inter|guid|id|init-(addr|state)|max-reuse|maxconn"
             + "|maxqueue|minconn|observe|on-error|on-marked-down|pool-.*|port|proto|resolve.*|rise|send-proxy(-v2.*)?"
             + "|slowstart|sni|ssl|ssl-m(ax|in)-ver|ssl-reuse|sslv3|tlsv1[01]|tls-tickets|ciphers|ciphersuites|tcp-ut"
-            + "|crt|tfo|verify|verifyhost|weight|ws");
+            + "|crt|tfo|verify|verifyhost|weight|ws|(force-)?tlsv1[23]|npn|allow-0rtt|(non-)?stick|track");
 
     /** The options that Headgate ignores, although a client or a server could notice. */
     private static final Pattern IGNORED = Pattern.compile(
-            "max-reuse|minconn|on-error|pool-.*|ssl-m(ax|in)-ver|ciphers|ciphersuites|tcp-ut|send-proxy-v2-ssl(-cn)?|ws|check-alpn");
+            "max-reuse|minconn|on-error|pool-.*|ssl-m(ax|in)-ver|ciphers|ciphersuites|tcp-ut|send-proxy-v2-ssl(-cn)?"
+                    + "|ws|check-alpn|force-tlsv1[23]|no-tlsv1[23]|npn|allow-0rtt");
+
+    /** The limit of the configuration for a path, with {@code unix:} before it. */
+    private static final int MAX_SOCKET_BYTES = 111;
 
     /** Returns the servers of a backend that are not disabled. */
     static List<BackendServer> of(HaproxySection backend) {
@@ -68,23 +76,41 @@ record BackendServer(HaproxyDirective line, String name, String address, Keyword
     /** Returns the endpoint's address. A server without a port gets the one that the client connected to. */
     Optional<String> endpoint(int listenerPort) {
         Optional<String> socket = BindAddress.unixSocket(address, line);
-        if (socket.isPresent()) {
-            return socket;
-        }
         String[] parts = BindAddress.hostAndPort(address);
-        if (isService()) {
-            return Optional.of(parts[0].replaceFirst("\\.$", ""));
+        String host = parts[0].replaceFirst("\\.$", "").toLowerCase(Locale.ROOT);
+        if (isService() && TextRule.HOST.accepts(host)) {
+            return Optional.of(host);
         }
-        if (!parts[0].matches("[a-zA-Z0-9][\\w.-]*|\\[[0-9a-fA-F:.]+]") || !parts[1].matches("([+-]?[0-9]{1,5})?")) {
+        if (host.matches("\\*?")) {
+            host = "0.0.0.0";
+        }
+        String port = parts[1].matches("([+-][0-9]{1,5})?")
+                ? String.valueOf(listenerPort + (parts[1].isEmpty() ? 0 : Integer.parseInt(parts[1])))
+                : parts[1];
+        String endpoint = socket.orElse(host + ":" + port);
+        if (!isUsable(endpoint)) {
             line.entry().unsupported("Headgate needs a host name or an IP address, and a port.");
             return Optional.empty();
         }
-        if (parts[0].equals("0.0.0.0")) {
+        if (endpoint.startsWith("0.0.0.0:")) {
             line.entry().differs("The endpoint is 127.0.0.1, not the address that the client connected to.");
         }
-        int port = parts[1].matches("[0-9]+") ? 0 : listenerPort;
-        port += parts[1].isEmpty() ? 0 : Integer.parseInt(parts[1]);
-        return Optional.of(parts[0].replaceFirst("\\.$", "") + ":" + port);
+        return Optional.of(endpoint);
+    }
+
+    /** Returns whether Headgate can connect to {@code HOST:PORT} or {@code unix:PATH}. */
+    static boolean isUsable(String address) {
+        return AcceptedValues.isEndpoint(address)
+                && (!address.startsWith("unix:")
+                        || address.getBytes(StandardCharsets.UTF_8).length <= MAX_SOCKET_BYTES);
+    }
+
+    boolean isSocket() {
+        return address.matches("(abnsz?@|(unix@|uxst@)?/).*");
+    }
+
+    String host() {
+        return BindAddress.hostAndPort(address)[0];
     }
 
     /** Returns the settings for TLS to this server, or for its health checks. */
@@ -98,9 +124,9 @@ record BackendServer(HaproxyDirective line, String name, String address, Keyword
         String serverName = constant.matches()
                 ? constant.group(1)
                 : options.has("verifyhost") ? options.value("verifyhost") : options.value("check-sni");
-        if (!serverName.isEmpty()) {
+        if (TextRule.HOST.accepts(serverName)) {
             tls.put("server-name", serverName);
-        } else if (options.has("sni") || !verify.equals("none")) {
+        } else if (!serverName.isEmpty() || options.has("sni") || !verify.equals("none")) {
             line.entry().differs("The TLS server name is the endpoint's host. Set tls.server-name for another.");
         }
         options.get("crt")
@@ -113,5 +139,24 @@ record BackendServer(HaproxyDirective line, String name, String address, Keyword
                 .ifPresent(ca ->
                         tls.put("ca", file.path("ca-base", ca.value(), line).toString()));
         return tls;
+    }
+
+    /** Returns this server with the check of another one, if that is on the same host. */
+    Optional<BackendServer> checkedAs(BackendServer other) {
+        String port = BindAddress.hostAndPort(other.address)[1];
+        if (!host().equals(other.host()) || isSocket() || !port.matches("[0-9]+")) {
+            return Optional.empty();
+        }
+        List<Option> check = new ArrayList<>(other.options.options());
+        if (!address.equals(other.address) && !other.options.has("port")) {
+            check.add(new Option("port", port, line));
+            if (other.options.has("ssl")) {
+                check.add(new Option("check-ssl", "", line));
+            }
+            if (Stream.of("send-proxy", "send-proxy-v2").anyMatch(other.options::has)) {
+                check.add(new Option("check-send-proxy", "", line));
+            }
+        }
+        return Optional.of(new BackendServer(line, name, address, new KeywordOptions(check)));
     }
 }

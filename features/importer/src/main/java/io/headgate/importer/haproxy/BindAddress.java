@@ -1,5 +1,7 @@
 package io.headgate.importer.haproxy;
 
+import io.headgate.base.AddressText;
+import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +10,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * One address of a {@code bind} line.
@@ -28,7 +31,8 @@ record BindAddress(HaproxyDirective line, String bind, int port, KeywordOptions 
     private static final Pattern HANDLED = Pattern.compile("accept-proxy|alpn|npn|backlog|ca-file|crt|crt-list|ssl"
             + "|default-crt|defer-accept|id|maxconn|mode|mss|name|nice|process|proto|shards|ssl-min-ver|strict-sni"
             + "|tcp-ut|tfo|thread|v4v6|v6only|verify|sslv3|tlsv1[012]|tls-tickets|ciphers|ciphersuites|curves|ecdhe"
-            + "|prefer-client-ciphers|allow-0rtt|ca-verify-file|crl-file");
+            + "|prefer-client-ciphers|allow-0rtt|ca-verify-file|crl-file|(force-)?tlsv1[23]|ssl-max-ver|transparent"
+            + "|user|group|[ug]id|(ca|crt)-ignore-err|ca-names");
 
     /** Returns the addresses of a frontend. Those for all IPv4 and all IPv6 addresses on one port become one. */
     static List<BindAddress> of(HaproxySection frontend) {
@@ -36,7 +40,14 @@ record BindAddress(HaproxyDirective line, String bind, int port, KeywordOptions 
         for (HaproxyDirective line : frontend.all("bind")) {
             var options = KeywordOptions.of(line, 2, WITH_VALUE);
             options.account(HANDLED);
-            options.reportIgnored(Pattern.compile("allow-0rtt|mss|tcp-ut|prefer-client-ciphers|no-tlsv13"));
+            options.reportIgnored(Pattern.compile("allow-0rtt|mss|tcp-ut|prefer-client-ciphers|no-tlsv13|force-tlsv12"
+                    + "|ssl-max-ver|(ca|crt)-ignore-err|no-ca-names"));
+            if (options.has("transparent")) {
+                line.entry().differs("To bind an address that this machine lacks, set the sysctl ip_nonlocal_bind.");
+            }
+            if (Stream.of("user", "group", "uid", "gid").anyMatch(options::has)) {
+                line.entry().differs("A Unix socket belongs to the user and group that run Headgate.");
+            }
             line.entry().translated();
             for (String address : line.word(1).split(",", -1)) {
                 parse(address, line, options).forEach(bind -> addresses.putIfAbsent(bind.bind(), bind));
@@ -58,24 +69,24 @@ record BindAddress(HaproxyDirective line, String bind, int port, KeywordOptions 
 
     private static List<BindAddress> parse(String address, HaproxyDirective line, KeywordOptions options) {
         Optional<String> socket = unixSocket(address, line);
-        if (socket.isPresent()) {
+        if (socket.filter(BackendServer::isUsable).isPresent()) {
             return List.of(new BindAddress(line, socket.get(), 0, options));
         }
         String[] parts = hostAndPort(address);
         String host = switch (parts[0]) {
-            case "", "*" -> address.startsWith("ipv6@") ? "" : "0.0.0.0";
+            case "", "*", "0" -> address.startsWith("ipv6@") ? "" : "0.0.0.0";
             case "[::]" -> options.has("v6only") ? "[::]" : "";
             case "localhost" -> "127.0.0.1";
             default -> parts[0];
         };
         Matcher ports = PORTS.matcher(parts[1]);
-        if (!host.matches("[0-9.]*|\\[[0-9a-fA-F:.]+]") || !ports.matches()) {
+        if (!ports.matches() || !AcceptedValues.isBind(host + ":" + ports.group(1))) {
             line.entry().unsupported("Headgate listens on IP addresses with TCP ports, and on Unix sockets.");
             return List.of();
         }
         int first = Integer.parseInt(ports.group(1));
         int last = ports.group(2) == null ? first : Integer.parseInt(ports.group(2));
-        if (last - first >= MAX_PORTS_IN_RANGE) {
+        if (last - first >= MAX_PORTS_IN_RANGE || last > AcceptedValues.MAX_PORT) {
             line.entry().unsupported("Headgate needs a listener for each port, and this range has too many.");
             return List.of();
         }
@@ -123,5 +134,15 @@ record BindAddress(HaproxyDirective line, String bind, int port, KeywordOptions 
     /** Returns whether only processes on this machine can connect. */
     boolean isLocal() {
         return bind.matches("unix:.*|127\\..*|\\[::1].*");
+    }
+
+    /** Returns whether the listener takes its port on all addresses. */
+    boolean isWildcard() {
+        return isWildcard("") || isWildcard("0.0.0.0") || isWildcard("[::]");
+    }
+
+    /** Returns the IP address, in the form of the variable {@code local-address}. */
+    String localAddress() {
+        return AddressText.of(InetAddress.ofLiteral(bind.substring(0, bind.lastIndexOf(':'))));
     }
 }

@@ -24,7 +24,8 @@ record BindTls(HaproxyFile file, BindAddress address) {
                 .filter(line -> line.words().contains("no-tls-tickets"))
                 .forEach(line -> line.entry().differs(CipherSettings.TICKETS));
         if (!listener.has("certificates")) {
-            entry.unsupported("Its certificates are not on this machine. Replace the placeholder in the listener.");
+            entry.differs(
+                    "Its certificates are not on this machine. List them in place of the listener's placeholder.");
             listener.add("certificates", OutputMap.of("cert", "/etc/headgate/certificate.pem"));
         }
         if (minVersion().matches("SSLv3|TLSv1\\.[01]")) {
@@ -32,6 +33,7 @@ record BindTls(HaproxyFile file, BindAddress address) {
         }
         if (isTcp) {
             options.get("alpn")
+                    .filter(alpn -> alpn.value().matches("[!-~&&[^,]]{1,64}(,[!-~&&[^,]]{1,64}){0,15}"))
                     .ifPresent(alpn ->
                             listener.map("tls").put("alpn", List.of(alpn.value().split(",", -1))));
         } else if (options.has("no-alpn")

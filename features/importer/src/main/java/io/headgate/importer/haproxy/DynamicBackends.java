@@ -32,13 +32,16 @@ final class DynamicBackends {
         }
         String prefix = lookup.group(1);
         String suffix = Objects.requireNonNullElse(lookup.group(6), "") + lookup.group(7);
-        String method = Objects.requireNonNullElse(lookup.group(3), "str");
-        Optional<List<Map.Entry<String, String>>> table = lookup.group(4) == null
-                ? Optional.of(backendNames(file, prefix, suffix))
-                : file.lines(lookup.group(4), rule.line()).map(SampleMaps::entries);
-        if (table.isEmpty()) {
-            return List.of(rule);
-        }
+
+        Optional<List<Map.Entry<String, String>>> rows = Optional.ofNullable(lookup.group(4))
+                .flatMap(name -> file.lines(name, rule.line()))
+                .map(SampleMaps::entries);
+        // Without the rows of a map, its result is compared with the name of each backend.
+        boolean testsResult = lookup.group(4) != null && rows.isEmpty();
+        String method = testsResult ? "str" : Objects.requireNonNullElse(lookup.group(3), "str");
+        String fetch = testsResult
+                ? lookup.group().substring(lookup.start(2), lookup.group().indexOf(')', lookup.end(4)) + 1)
+                : lookup.group(2);
         // The names that are no backend all have the same effect.
         Set<String> missing = new LinkedHashSet<>();
         UnaryOperator<String> backendOf = value -> {
@@ -50,18 +53,21 @@ final class DynamicBackends {
             return missing.iterator().next();
         };
         List<ProxyRule> rules = new ArrayList<>();
-        groups(table.get(), method, backendOf).forEach((group, keys) -> {
-            List<String> condition = new ArrayList<>(rule.condition().isEmpty() ? List.of("if") : rule.condition());
-            condition.addAll(List.of("{", lookup.group(2), "-m", method, "--"));
-            condition.addAll(keys);
-            condition.add("}");
-            rules.add(to(group.backend(), rule, condition));
-        });
+        groups(rows.orElseGet(() -> backendNames(file, prefix, suffix)), method, backendOf)
+                .forEach((group, keys) -> {
+                    List<String> condition =
+                            new ArrayList<>(rule.condition().isEmpty() ? List.of("if") : rule.condition());
+                    condition.addAll(List.of("{", fetch, "-m", method, "--"));
+                    condition.addAll(keys);
+                    condition.add("}");
+                    rules.add(to(group.backend(), rule, condition));
+                });
         if (missing.size() > 1) {
             rule.line().entry().differs(missing.size() + " names in the map are no backend of this file.");
         }
         // A name that is no backend ends the search, and leaves the request to the default backend.
-        rules.add(to(prefix + Objects.requireNonNullElse(lookup.group(5), "") + suffix, rule, rule.condition()));
+        String otherwise = testsResult ? "" : prefix + Objects.requireNonNullElse(lookup.group(5), "") + suffix;
+        rules.add(to(otherwise, rule, rule.condition()));
         return rules;
     }
 

@@ -30,9 +30,12 @@ record FastCgiApp(HaproxyFile file, HaproxySection section, RequestBranch branch
         Optional<HaproxySection> section = use.flatMap(line -> file.sections("fcgi-app").stream()
                 .filter(each -> each.name().equals(line.word(1)))
                 .findFirst());
-        Optional<HaproxyDirective> root = section.flatMap(found -> found.use("docroot"));
+        Optional<HaproxyDirective> root = section.flatMap(found -> found.use("docroot"))
+                .filter(line -> line.word(1).matches("/[ -~]{0,4095}"));
         if (root.isEmpty()) {
-            branch.deny(use.orElse(backend.header()).entry(), "The backend needs an fcgi-app with a docroot.");
+            branch.deny(
+                    use.orElse(backend.header()).entry(),
+                    "The backend needs an fcgi-app with an absolute docroot in ASCII.");
             return false;
         }
         new FastCgiApp(file, section.orElseThrow(), branch).write(root.get(), route);
@@ -93,7 +96,13 @@ record FastCgiApp(HaproxyFile file, HaproxySection section, RequestBranch branch
         line.entry().translated();
         switch (line.word(0)) {
             case "docroot" -> {}
-            case "index" -> cgi.put("index", line.word(1));
+            case "index" -> {
+                if (line.word(1).matches("(?!\\.\\.?$)[^/\\\\\\p{Cntrl}]{1,255}")) {
+                    cgi.put("index", line.word(1));
+                } else {
+                    line.entry().unsupported("The index must be the name of a file, without a directory.");
+                }
+            }
             case "path-info" -> {
                 Matcher split = SPLITS_AT_EXTENSION.matcher(line.word(1));
                 if (split.matches()) {
@@ -117,6 +126,9 @@ record FastCgiApp(HaproxyFile file, HaproxySection section, RequestBranch branch
     private void parameter(HaproxyDirective line, OutputMap cgi) {
         if (line.words().size() > 3) {
             line.entry().unsupported("A variable cannot have a condition. Set it in a route of its own.");
+        } else if (!line.word(1).matches("[A-Za-z_][\\w.-]{0,127}")
+                || !line.word(2).matches("[ -~]{0,4000}")) {
+            line.entry().unsupported("A variable needs a name like that of a shell variable, and a value in ASCII.");
         } else if (line.word(1).matches("SCRIPT_FILENAME|CONTENT_LENGTH")) {
             line.entry().unsupported("Headgate sets this variable. Use cgi.root and cgi.script.");
         } else {

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The value of a sample expression such as {@code req.hdr(host),lower}, as far as it is known at import time. */
 sealed interface FetchedSample {
@@ -32,7 +33,7 @@ sealed interface FetchedSample {
     record Version() implements FetchedSample {}
 
     /** The {@code Host} header followed by the path. */
-    record Base() implements FetchedSample {}
+    record Base(FetchedSample path) implements FetchedSample {}
 
     /** 1 if the client has a verified certificate, and otherwise 0. */
     record HasCertificate() implements FetchedSample {}
@@ -62,8 +63,18 @@ sealed interface FetchedSample {
     record Lookup(FetchedSample key, String method, List<String> keys, boolean hasDefault, FetchedSample value)
             implements FetchedSample {}
 
-    /** The rate of a stick table's counter, with the keys of a limit that counts the same requests. */
-    record Rate(String table, Duration period, OutputMap settings) implements FetchedSample {}
+    /**
+     * A counter of a stick table.
+     *
+     * @param period of a rate; null for a number of concurrent connections
+     * @param settings the keys of a limit that counts the same clients
+     * @param includesRequest whether the request that a rule tests has been counted
+     */
+    record Rate(String table, @Nullable Duration period, OutputMap settings, boolean includesRequest)
+            implements FetchedSample {}
+
+    /** A general purpose counter, which is positive under a condition and otherwise 0. */
+    record Flag(AclCondition isSet) implements FetchedSample {}
 
     /** A stand-in for a value that Headgate lacks. It suits routing, but not access rules. */
     record Approximate(FetchedSample standIn, String reason) implements FetchedSample {}
@@ -91,10 +102,11 @@ sealed interface FetchedSample {
             case Rewritten rewritten -> Optional.of(rewritten.text());
             case Lookup lookup -> lookup.value().template();
             case Target _ -> Optional.of(ValueTemplate.variable("uri"));
-            case Base _ -> Optional.of(ValueTemplate.variable("authority").plus(ValueTemplate.variable("path")));
+            case Base(var path) -> path.template().map(ValueTemplate.variable("authority")::plus);
             case Approximate approximate -> approximate.standIn().template();
             case NameAttribute attribute -> attribute.ownVariable().map(ValueTemplate::variable);
-            case Count _, Length _, Version _, HasCertificate _, Binary _, Rate _, Unavailable _ -> Optional.empty();
+            case Count _, Length _, Version _, HasCertificate _, Binary _, Rate _, Flag _, Unavailable _ ->
+                Optional.empty();
             // Host names mean the same in either case.
             case Part(var subject, var name, var folded) ->
                 folded && subject != Subject.HOST && subject != Subject.AUTHORITY
@@ -110,7 +122,7 @@ sealed interface FetchedSample {
             case COOKIE -> "cookie." + name;
             case PARAMETER -> "query." + name;
             case CERTIFICATE -> throw new IllegalArgumentException("subject: CERTIFICATE (expected: a text)");
-            case VARIABLE -> name;
+            case VARIABLE, ADDRESS -> name;
         };
     }
 }

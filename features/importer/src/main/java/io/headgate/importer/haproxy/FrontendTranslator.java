@@ -1,15 +1,18 @@
 package io.headgate.importer.haproxy;
 
+import io.headgate.importer.haproxy.AclCondition.Subject;
 import io.headgate.importer.haproxy.KeywordOptions.Option;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.UniqueNames;
 import io.headgate.importer.output.Units;
+import io.headgate.importer.source.Ledger;
 import io.headgate.importer.tls.ClientAuthSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +36,16 @@ final class FrontendTranslator {
     private static final int MAX_HEADERS = 1_000;
     private static final int MAX_PORTS_IN_MATCH = 64;
 
+    private static final Pattern HTTP_FETCH = Pattern.compile("path(_\\w+)?|(req\\.)?hdr\\w*\\(.*");
+    private static final Pattern CONTENT_FETCH = Pattern.compile("^req[._](ssl|len|proto)|payload|^HTTP$");
+
+    /** One address of a frontend. */
+    private record Bound(HaproxySection frontend, BindAddress address, List<ProxyRule> rules, boolean isHttp) {
+        boolean isPlainHttp() {
+            return isHttp && !address.isTls() && !address.options().has("accept-proxy");
+        }
+    }
+
     /** Routes that several listeners have in common. */
     private record RouteGroup(List<PlannedRoute> routes, List<String> listeners, List<Integer> ports) {}
 
@@ -45,7 +59,6 @@ final class FrontendTranslator {
     private final RuleActions actions;
     private final List<RouteGroup> groups = new ArrayList<>();
     private final Map<String, PolicyHost> policyHosts = new LinkedHashMap<>();
-    private final Set<String> bound = new HashSet<>();
 
     FrontendTranslator(HaproxyFile file, OutputConfig output) {
         this.file = file;
@@ -55,42 +68,124 @@ final class FrontendTranslator {
                 file, output, replies, new BackendForwarding(file, new BackendPools(file, output), replies));
     }
 
-    void translate(HaproxySection frontend) {
-        List<ProxyRule> rules = List.copyOf(ProxyRule.ofFrontend(file, frontend));
-        boolean isHttp = frontend.isHttp() || switchesToHttp(rules);
-        for (BindAddress address : BindAddress.of(frontend)) {
-            if (!bound.add(address.bind())) {
+    /** Translates the enabled frontends, and writes their routes. */
+    void translate() {
+        List<Bound> all = new ArrayList<>();
+        for (HaproxySection frontend : file.sections("frontend", "listen")) {
+            if (frontend.use("disabled").isEmpty()) {
+                List<ProxyRule> rules = List.copyOf(ProxyRule.ofFrontend(file, frontend));
+                BindAddress.of(frontend)
+                        .forEach(address ->
+                                all.add(new Bound(frontend, address, rules, isHttp(frontend, address, rules))));
+            }
+        }
+        Set<Integer> wildcardPorts = all.stream()
+                .map(Bound::address)
+                .filter(BindAddress::isWildcard)
+                .map(BindAddress::port)
+                .collect(Collectors.toSet());
+        Map<Integer, List<Bound>> covered = new HashMap<>();
+        List<Bound> listeners = new ArrayList<>();
+        Set<String> taken = new HashSet<>();
+        for (Bound bound : all) {
+            BindAddress address = bound.address();
+            if (!taken.add(address.isWildcard() ? ":" + address.port() : address.bind())) {
                 address.line().entry().unsupported("Another frontend has this address. Merge the two.");
-                continue;
-            }
-            OutputMap listener =
-                    OutputMap.of("bind", address.bind()).source(address.line().entry());
-            var start = new RequestBranch(frontend, address, new BindCertificates(file, address), rules);
-            var logs = new TrafficLogs(file, output, start);
-            if (isHttp) {
-                start.logTo(logs.accessLog());
+            } else if (!address.isWildcard() && wildcardPorts.contains(address.port())) {
+                covered.computeIfAbsent(address.port(), _ -> new ArrayList<>()).add(bound);
             } else {
-                logs.reportConnections();
+                listeners.add(bound);
             }
-            List<PlannedRoute> routes =
-                    isHttp ? http(start, listener) : new TcpFrontend(file, actions, start).addTo(listener);
-            connections(frontend, address, routes, listener);
-            String name =
-                    output.addListener(frontend.name() + (address.port() == 0 ? "" : "-" + address.port()), listener);
-            share(routes, name, address.port());
-            if (isHttp) {
-                addPolicyHosts(start.certificates(), name);
-            }
+        }
+        listeners.forEach(
+                bound -> addListener(bound, covered.getOrDefault(bound.address().port(), List.of())));
+        finish();
+    }
+
+    /** Adds a listener, which also serves the frontends on single addresses that it covers. */
+    private void addListener(Bound bound, List<Bound> covered) {
+        BindAddress address = bound.address();
+        OutputMap listener =
+                OutputMap.of("bind", address.bind()).source(address.line().entry());
+        RequestBranch start = start(bound);
+        List<PlannedRoute> routes =
+                bound.isHttp() ? http(start, listener) : new TcpFrontend(file, actions, start).addTo(listener);
+        connections(bound.frontend(), address, routes, listener);
+        String name = output.addListener(
+                bound.frontend().name() + (address.port() == 0 ? "" : "-" + address.port()), listener);
+        covered.forEach(other -> share(routesWithin(bound, other), name, address.port()));
+        share(routes, name, address.port());
+        if (bound.isHttp()) {
+            addPolicyHosts(start.certificates(), name);
         }
     }
 
-    /** Returns whether a frontend in TCP mode has only backends in HTTP mode, which makes HAProxy parse requests. */
-    private boolean switchesToHttp(List<ProxyRule> rules) {
+    private RequestBranch start(Bound bound) {
+        var start = new RequestBranch(
+                bound.frontend(), bound.address(), new BindCertificates(file, bound.address()), bound.rules());
+        var logs = new TrafficLogs(file, output, start);
+        if (bound.isHttp()) {
+            start.logTo(logs.accessLog());
+            bound.frontend().use("rate-limit sessions").ifPresent(line -> limitSessions(line, start));
+        } else {
+            logs.reportConnections();
+        }
+        return start;
+    }
+
+    private void limitSessions(HaproxyDirective line, RequestBranch start) {
+        int rate = Math.min(line.number(line.word(2)), StickCounters.MAX_BURST);
+        if (rate > 0) {
+            line.entry().differs("It counts requests, not connections. One that would wait 10 seconds gets 429.");
+            OutputMap limit =
+                    OutputMap.of("rate", rate + "/s").put("key", "all").put("max-wait", "10s");
+            start.addLimit(actions.limit(start.frontend().name(), limit.source(line.entry())));
+        }
+    }
+
+    /** Returns the routes of a frontend on one address, for the listener that has its port on all addresses. */
+    private List<PlannedRoute> routesWithin(Bound wildcard, Bound single) {
+        Ledger.Entry entry = single.address().line().entry();
+        if (!wildcard.isPlainHttp() || !single.isPlainHttp()) {
+            entry.unsupported("It is left out, because another listener has this port on all addresses.");
+            return List.of();
+        }
+        entry.differs("It shares the listener for all addresses, with that one's timeouts and limits.");
+        RequestBranch start = start(single);
+        start.facts()
+                .require(AclCondition.test(
+                        Subject.VARIABLE,
+                        "local-address",
+                        List.of(AclPattern.exactly(single.address().localAddress()))));
+        return http(start, new OutputMap());
+    }
+
+    /** A frontend in TCP mode parses requests too if all its backends are in HTTP mode, or if its rules test them. */
+    private boolean isHttp(HaproxySection frontend, BindAddress address, List<ProxyRule> rules) {
+        if (frontend.isHttp()) {
+            return true;
+        }
         List<HaproxySection> backends = rules.stream()
                 .filter(rule -> rule.action().is("use_backend"))
                 .flatMap(rule -> file.backend(rule.action().word(1)).stream())
                 .toList();
-        return !backends.isEmpty() && backends.stream().allMatch(HaproxySection::isHttp);
+        if (!backends.isEmpty() && backends.stream().allMatch(HaproxySection::isHttp)) {
+            return true;
+        }
+        List<String> tested = rules.stream()
+                .filter(rule -> rule.action().is("use_backend"))
+                .flatMap(ProxyRule::wordsRead)
+                .toList();
+        // Otherwise the default backend may get other protocols, such as TLS that passes through.
+        boolean hasOnlyHttp =
+                address.port() == 80 || rules.getLast().action().word(1).isEmpty();
+        if (hasOnlyHttp
+                && tested.stream().anyMatch(HTTP_FETCH.asMatchPredicate())
+                && tested.stream().noneMatch(CONTENT_FETCH.asPredicate())) {
+            frontend.header().entry().differs("Its rules test HTTP requests, so it is translated with mode http.");
+            return true;
+        }
+        return false;
     }
 
     /** HAProxy accepts a request whose head fits into one buffer. */
@@ -115,6 +210,14 @@ final class FrontendTranslator {
         putTimeout(listener, "idle", frontend.timeout("http-keep-alive").or(() -> head));
         putTimeout(listener, "body", frontend.timeout("client"));
         headLimits(listener);
+        frontend.use("option http-restrict-req-hdr-names").ifPresent(line -> {
+            if (!line.word(2).equals("preserve")) {
+                listener.put("header-underscores", "drop");
+            }
+            if (line.word(2).equals("reject")) {
+                line.entry().differs("Such headers are removed, and the request continues.");
+            }
+        });
         if (start.bind().isTls()) {
             BindCertificates certificates = start.certificates();
             new BindTls(file, start.bind()).addTo(listener, certificates, /* isTcp= */ false);
@@ -165,8 +268,12 @@ final class FrontendTranslator {
                 .filter(limit -> limit > 0)
                 .ifPresent(limit -> listener.map("limits").put("connections", Math.min(limit, MAX_CONNECTIONS)));
         if (address.port() == 0) {
-            options.get("mode")
-                    .ifPresent(mode -> listener.put("mode", mode.value().replaceFirst("^0?", "0")));
+            options.get("mode").ifPresent(mode -> {
+                if (!mode.value().matches("0*[0-7]{1,3}")) {
+                    throw mode.line().error("mode " + mode.value() + " (expected: permissions such as 660)");
+                }
+                listener.put("mode", "%04o".formatted(Integer.parseInt(mode.value(), 8)));
+            });
         }
         if (options.has("accept-proxy")) {
             listener.put("proxy-protocol", true)
@@ -209,7 +316,7 @@ final class FrontendTranslator {
     }
 
     /** Writes the routes of all frontends. */
-    void finish() {
+    private void finish() {
         if (groups.isEmpty()) {
             return;
         }

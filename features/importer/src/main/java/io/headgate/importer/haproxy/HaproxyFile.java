@@ -1,5 +1,7 @@
 package io.headgate.importer.haproxy;
 
+import io.headgate.configuration.yaml.TextRule;
+import io.headgate.importer.source.SourceException;
 import io.headgate.importer.source.SourceFiles;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -7,7 +9,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -17,7 +18,7 @@ import java.util.stream.Stream;
  * @param sections in source order, with all {@code global} sections merged into one
  * @param backends the sections that can have servers, by name
  * @param directory where relative file names start
- * @param trackers the actions {@code track-sc0} to {@code track-sc2} that occur, if any rule reads a rate
+ * @param counterRules the rules that track a key or increment {@code gpc0}, if any rule reads a counter
  * @param lists the lines of the files that have been read, by name
  * @param longLists the conditions that have been made of long lists, by their rule, ACL and sample
  */
@@ -29,7 +30,7 @@ record HaproxyFile(
         Path directory,
         SourceFiles files,
         SampleMaps maps,
-        Set<String> trackers,
+        List<ProxyRule> counterRules,
         Map<Path, List<String>> lists,
         Map<List<Object>, AclCondition> longLists) {
 
@@ -48,7 +49,11 @@ record HaproxyFile(
 
     Path path(String name, HaproxyDirective from) {
         try {
-            return directory.resolve(name);
+            Path path = directory.resolve(name);
+            if (!TextRule.FILE.accepts(path.toString())) {
+                throw from.error("a file name is too long");
+            }
+            return path;
         } catch (InvalidPathException _) {
             throw from.error(name + " is not a valid file name");
         }
@@ -62,12 +67,37 @@ record HaproxyFile(
 
     /** Returns whether a rule has this action, and the output has a use for its counter. */
     boolean tracks(String action) {
-        return trackers.contains(action);
+        return action.startsWith("track-sc")
+                && counterRules.stream().anyMatch(rule -> rule.action().is(action));
     }
 
-    /** Returns the content of a file, unless it is not on this machine. */
-    Optional<String> read(String name, HaproxyDirective from) {
-        return find(name, from).map(file -> files.include(file, from.entry().at(), 1));
+    /** Returns the content of a page, unless it is not on this machine or is no text. */
+    Optional<String> page(String name, HaproxyDirective from) {
+        try {
+            return findPage(name, from)
+                    .map(file -> files.include(file, from.entry().at(), 1));
+        } catch (SourceException _) {
+            return Optional.empty();
+        }
+    }
+
+    /** Unlike a list of clients, a page may be taken from a subdirectory of another name, if only one has it. */
+    Optional<Path> findPage(String name, HaproxyDirective from) {
+        Optional<Path> found = find(name, from);
+        String last = name.replaceFirst(".*/", "");
+        if (found.isPresent()
+                || !last.matches("\\w[\\w.-]*")
+                || LocalReplies.STOCK_PAGE.matcher(name).matches()) {
+            return found;
+        }
+        try {
+            List<Path> copies = files.find(directory, "*/" + last, from.entry().at());
+            found = copies.stream().filter(_ -> copies.size() == 1).findFirst();
+        } catch (SourceException _) {
+            return Optional.empty();
+        }
+        found.ifPresent(copy -> from.entry().differs(name + " does not exist, so " + copy + " was read."));
+        return found;
     }
 
     /** A copy of a configuration has the files that it names in its own directory, or in the one above. */
@@ -76,8 +106,9 @@ record HaproxyFile(
         if (Files.isRegularFile(file)) {
             return Optional.of(file);
         }
-        Optional<Path> copy = IntStream.range(1, name.startsWith("/") ? file.getNameCount() : 0)
-                .mapToObj(start -> file.subpath(start, file.getNameCount()))
+        Path written = Path.of(name).normalize();
+        Optional<Path> copy = IntStream.range(0, written.getNameCount())
+                .mapToObj(start -> written.subpath(start, written.getNameCount()))
                 .flatMap(end -> Stream.of(directory.resolve(end), directory.resolveSibling(end)))
                 .filter(Files::isRegularFile)
                 .findFirst();

@@ -24,13 +24,7 @@ public final class HaproxyImporter implements Importer {
     public OutputConfig translate(Path file, SourceFiles files, Ledger ledger) {
         var output = new OutputConfig();
         HaproxyFile source = HaproxyParser.parse(file, files, ledger, environment, output);
-        var frontends = new FrontendTranslator(source, output);
-        for (HaproxySection frontend : source.sections("frontend", "listen")) {
-            if (frontend.use("disabled").isEmpty()) {
-                frontends.translate(frontend);
-            }
-        }
-        frontends.finish();
+        new FrontendTranslator(source, output).translate();
         source.maps().removeUnused();
         source.sections().forEach(HaproxyVerdicts::complete);
         return output;

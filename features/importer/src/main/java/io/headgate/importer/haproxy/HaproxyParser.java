@@ -32,8 +32,8 @@ final class HaproxyParser {
             Pattern.compile("http-(request|response)|redirect|forwardfor|path(_\\w+)?|(req\\.)?hdr\\w*\\(.*");
 
     /** Matches the start of a line whose rest may be a credential. */
-    private static final Pattern BEFORE_SECRET = Pattern.compile(
-            "(\\bstats\\s+auth|password|dynamic-cookie-key|(?i:authorization)|send\\s+\"?(?i:auth)\\\\?|setenv\\s+\\S+)\\s.*");
+    private static final Pattern BEFORE_SECRET = Pattern.compile("(\\bstats\\s+auth|password|dynamic-cookie-key"
+            + "|(?i:authorization)|send\\s+\"?(?i:auth)\\\\?|setenv\\s+\\S+)\\s.*");
 
     /** The state of an {@code .if} block. */
     private enum Block {
@@ -82,19 +82,9 @@ final class HaproxyParser {
                 file.toAbsolutePath().normalize().resolveSibling(""),
                 files,
                 new SampleMaps(output),
-                parser.trackers(),
+                StickCounters.rules(parser.sections),
                 new HashMap<>(),
                 new HashMap<>());
-    }
-
-    private Set<String> trackers() {
-        List<String> words = sections.stream()
-                .flatMap(section -> section.ownDirectives().stream())
-                .flatMap(line -> line.words().stream())
-                .toList();
-        return words.stream().anyMatch(StickCounters.FETCH.asPredicate())
-                ? words.stream().filter(word -> word.startsWith("track-sc")).collect(Collectors.toSet())
-                : Set.of();
     }
 
     /** Documentation often shows only a frontend and a backend, for a file whose defaults have {@code mode http}. */

@@ -11,14 +11,17 @@ import java.util.regex.Pattern;
  * lacks, and those that have no effect where they are.
  */
 final class HaproxyVerdicts {
+    static final String NO_CACHE = "Headgate has no response cache.";
+
     private record Rule(Pattern keyword, BiConsumer<Ledger.Entry, String> verdict, String message) {}
 
     /** The first rule whose expression matches the first words of a directive applies. */
     private static final List<Rule> RULES = List.of(
             unnecessary(
                     "daemon|master-worker|pidfile|chroot|user|group|[ug]id|ulimit-n|setcap|quiet|debug|node|id|guid"
-                            + "|description|(no )?strict-limits|insecure-.*|external-check$|mworker-.*|zero-warning|localpeer"
-                            + "|expose-\\w+-directives|set-dumpable|fd-hard-limit|default-path|stats bind-process",
+                            + "|description|(no )?strict-limits|insecure-.*|external-check$|mworker-.*|zero-warning"
+                            + "|localpeer|expose-\\w+-directives|set-dumpable|fd-hard-limit|default-path"
+                            + "|stats bind-process|anonkey|warn-blocked-traffic-after",
                     "The service manager runs Headgate."),
             differs(
                     "hard-stop-after|grace|close-spread-time",
@@ -38,12 +41,16 @@ final class HaproxyVerdicts {
             differs("ssl-default-server-.*", "Headgate connects with TLS 1.2 or 1.3, and its own ciphers."),
             differs("unix-bind", "Give each Unix listener its full path and its mode."),
             unnecessary(
-                    "tune\\..*|nb(proc|thread)|cpu-.*|numa-.*|thread-groups?|max(pipes|comp|zlib)\\w*|(max-)?spread-checks"
-                            + "|backlog|hash-type|http-reuse|no(e?poll|kqueue|splice|reuseport)|bind-process|httpclient\\..*|profiling\\..*"
-                            + "|option (http-keep-alive|http-no-delay|http-pretend-keepalive|(cli|srv)?tcpka|tcp-smart-.*|splice-.*"
-                            + "|http-use-htx|independ[ae]nt-streams|contstats|socket-stats)|timeout tarpit|tcp-request inspect-delay"
-                            + "|filter compression",
+                    "tune\\..*|nb(proc|thread)|cpu-.*|numa-.*|thread-groups?|max(pipes|comp|zlib)\\w*"
+                            + "|(max-)?spread-checks|backlog|hash-type|http-reuse|bind-process|httpclient\\..*"
+                            + "|no(e?poll|evports|kqueue|splice|reuseport|getaddrinfo|ktls|-memory-trimming)"
+                            + "|profiling\\..*|busy-polling|prealloc-fd|max-threads-per-group|max-session-srv-conns"
+                            + "|max-keep-alive-queue|timeout tarpit|tcp-(request|response) inspect-delay"
+                            + "|filter compression|option (http-keep-alive|http-no-delay|http-pretend-keepalive"
+                            + "|(cli|srv)?tcpka|tcp-smart-.*|splice-.*|http-use-htx|independ[ae]nt-streams|contstats"
+                            + "|socket-stats|use-small-buffers)",
                     "It only tunes HAProxy's own process."),
+            unnecessary("cluster-secret|limited-quic", "Only a listener for QUIC uses it."),
             unnecessary("(option )?redispatch|retries", "Headgate retries a failed connection on another endpoint."),
             differs("stats socket", "There is no runtime API. Use headgate status, drain and apply."),
             differs("stats admin", "The page is read-only. Use headgate drain."),
@@ -65,23 +72,24 @@ final class HaproxyVerdicts {
                     "errorfile [0-9]+ (/dev/null|" + LocalReplies.STOCK_PAGE.pattern() + ")",
                     "Headgate sends its own short text in place of HAProxy's page."),
             unsupported(
-                    "errorfile (400|408|413|414|431|500) (?!.*/errors/[0-9]+\\.http).*",
+                    "(errorfile|errorloc\\d*|http-error status) (400|408|413|414|431) (?!.*/errors/[0-9]+\\.http).*",
                     "Headgate sends its own response for such errors."),
             differs(
-                    "errorfile|errorfiles",
+                    "errorfiles?|errorloc\\d*|http-error",
                     "No route uses the page. If Headgate has this error, it sends its own short text."),
+            unsupported("filter cache", NO_CACHE),
             unsupported("lua-.*", "Headgate does not run Lua."),
-            unsupported("stick", "A pool's persistence follows the client's address, a header or Headgate's cookie."),
-            unsupported("errorloc.*|http-error", "Use error-pages on the routes."),
+            unnecessary("stick|appsession", "No request reaches a server of this section."),
             unsupported("rate-limit|max(conn|sess)rate", "Use a limit with a rate."),
             unsupported("(req|rsp)i?(add|del|rep|allow|pass)", "Rewrite it as an http-request or http-response rule."),
             unnecessary(
                     "acl|http-(request|response|after-response)|tcp-(request|response) (connection|session|content)"
                             + "|use_backend|use-server|redirect|default_backend|(default-)?server|mode|maxconn|balance"
                             + "|(use-|filter )fcgi-app|cookie|retry-on|enabled|disabled|(http|tcp|external)-check"
-                            + "|monitor(-uri| fail)|compression (algo|type|offload|direction response)|(con|cli|srv)timeout"
-                            + "|timeout (connect|client|server|tunnel|check|queue|http-.*)|option (forwardfor|forwarded|http-buffer-request"
-                            + "|originalto|httpchk|allbackups|\\w+-check|smtpchk|ssl-hello-chk)",
+                            + "|monitor(-uri| fail)|compression (algo|type|offload|direction response|minsize-res)"
+                            + "|(con|cli|srv)timeout|timeout (connect|client|server|tunnel|check|queue|http-.*)"
+                            + "|option (forwardfor|forwarded|http-buffer-request|originalto|httpchk|allbackups"
+                            + "|\\w+-check|smtpchk|ssl-hello-chk)|block|unique-id-header|http-send-name-header",
                     "It has no effect on any request."),
             unnecessary("no (option|log)", "It turns off something that Headgate does not do."),
             unsupported(".*", "Headgate has no equivalent."));
@@ -130,7 +138,7 @@ final class HaproxyVerdicts {
                         section,
                         entry -> entry.differs(
                                 "Nodes exchange no stick tables. Give a rate limit scope: global to share it."));
-            case "cache" -> whole(section, entry -> entry.unsupported("Headgate has no response cache."));
+            case "cache" -> whole(section, entry -> entry.unsupported(NO_CACHE));
             default -> whole(section, entry -> entry.unsupported("Headgate has no equivalent of this section."));
         }
     }
@@ -148,6 +156,8 @@ final class HaproxyVerdicts {
                     && !line.entry().hasVerdict()
                     && line.word(0).matches("(req|rsp)i?(add|rep)|stats")) {
                 line.entry().unnecessary("HAProxy ignores it in TCP mode.");
+            } else if (!line.entry().hasVerdict() && LegacyRules.action(line).isPresent()) {
+                line.entry().unnecessary("It has no effect on any request.");
             } else if (!line.entry().hasVerdict() || line.is("stats admin")) {
                 String text = String.join(" ", line.words()).replaceAll("\\s", " ");
                 RULES.stream()

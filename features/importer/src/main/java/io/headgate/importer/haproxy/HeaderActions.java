@@ -1,5 +1,6 @@
 package io.headgate.importer.haproxy;
 
+import io.headgate.configuration.yaml.TextRule;
 import io.headgate.importer.header.HeaderEdit;
 import io.headgate.importer.header.HeaderText;
 import io.headgate.importer.output.OutputMap;
@@ -7,6 +8,7 @@ import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
 import io.headgate.importer.source.Ledger;
 import io.headgate.importer.tls.ClientAuthSettings;
+import io.headgate.proxy.template.Template;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
@@ -26,6 +28,10 @@ record HeaderActions(ProxyRule rule, SampleExpressions samples) {
 
     /** Headers that Headgate removes from the requests of untrusted clients. */
     private static final Pattern FORWARDING = Pattern.compile("x-forwarded-.*|forwarded|x-real-ip|x-request-id");
+
+    /** Request headers that Headgate writes after the replacements. */
+    private static final Pattern GENERATED =
+            Pattern.compile("x-forwarded-(for|host|port|proto)|forwarded|x-real-ip|x-request-id");
 
     /** A backend may grant access on the strength of a header with such a name. */
     private static final Pattern IDENTITY = Pattern.compile(".*(auth|user|remote|role|group|admin|cert|ssl|token).*");
@@ -51,7 +57,7 @@ record HeaderActions(ProxyRule rule, SampleExpressions samples) {
             action.entry().differs("The name is sent without its colon.");
             name = name.substring(0, name.length() - 1);
         }
-        if (!HeaderText.isName(name)
+        if (!TextRule.TOKEN.accepts(name)
                 && !(action.is("del-header") && action.words().size() > 2)) {
             action.entry().unsupported(HeaderText.ADVICE);
             return Optional.empty();
@@ -91,7 +97,7 @@ record HeaderActions(ProxyRule rule, SampleExpressions samples) {
     private Optional<RuleEffect> effect(String name) {
         HaproxyDirective action = rule.action();
         if (action.is("del-header")) {
-            return action.words().size() > 2 && !action.word(3).equals("str")
+            return action.words().size() > 2 && !(action.word(3).equals("str") && TextRule.TOKEN.accepts(name))
                     ? removalByPattern(name, action.word(3))
                     : Optional.of(replacing(name, taken -> edits(taken).remove(name)));
         }
@@ -104,8 +110,10 @@ record HeaderActions(ProxyRule rule, SampleExpressions samples) {
     private Optional<RuleEffect> assignment(String name, String format) {
         Optional<ValueTemplate> value = samples.headerValue(format.strip());
         boolean adds = rule.action().is("add-header");
-        if (value.isPresent() && !HeaderText.isValue(value.get())) {
-            rule.line().entry().unsupported(HeaderText.ADVICE);
+        boolean isHost = name.equals("host");
+        if (value.isPresent()
+                && !AcceptedValues.accepts(isHost ? Template.Kind.HOST : Template.Kind.HEADER, value.get())) {
+            rule.line().entry().unsupported(isHost ? "Host must be a name with an optional port." : HeaderText.ADVICE);
             value = Optional.empty();
         }
         if (value.isEmpty()) {
@@ -176,7 +184,8 @@ record HeaderActions(ProxyRule rule, SampleExpressions samples) {
             case "reg" -> pattern.matches("\\^[\\w-]+|\\^?[\\w-]+\\.\\*\\$?");
             default -> false;
         };
-        return isPrefix ? Optional.of(pattern.replaceAll("[^\\w-]", "")) : Optional.empty();
+        return Optional.of(pattern.replaceAll("[^\\w-]", ""))
+                .filter(start -> isPrefix && TextRule.TOKEN.accepts(start));
     }
 
     private Optional<RuleEffect> replacement(String name) {
@@ -204,7 +213,9 @@ record HeaderActions(ProxyRule rule, SampleExpressions samples) {
         Optional<WholeRegex> regex = WholeRegex.ofSearch(action.word(2), /* ignoreCase= */ false);
         Optional<ValueTemplate> with = regex.flatMap(whole -> withGroups(action.word(3), whole.groups()));
         boolean isList = action.is("replace-value") && !name.matches("host|location");
-        if (with.isEmpty() || (isList && mayStrip(name))) {
+        if (with.isEmpty()
+                || (isList && mayStrip(name))
+                || (!rule.isForResponse() && GENERATED.matcher(name).matches())) {
             return untranslatedReplacement(name);
         }
         if (isList) {

@@ -16,10 +16,18 @@ final class LegacyRules {
 
     private static final Pattern REQUEST_FILTER = Pattern.compile("reqi?(rep|del)");
     private static final Pattern REQUEST_ADDITION = Pattern.compile("reqadd");
-    private static final Pattern RESPONSE_FILTER = Pattern.compile("rspi?del");
+    private static final Pattern RESPONSE_FILTER = Pattern.compile("rspi?(rep|del)");
     private static final Pattern RESPONSE_ADDITION = Pattern.compile("rspadd");
     private static final Pattern HEADER = Pattern.compile("([\\w-]+): *(.*)");
     private static final Pattern WHOLE_HEADER = Pattern.compile("\\^([\\w-]+): ?(\\.\\*\\$?)?");
+
+    private static final Pattern START_OF_NAME = Pattern.compile("\\^([\\w-]+)(?:\\.\\*\\$?)?");
+
+    /** Matches an expression for a header: its name, and an expression for the value that allows for the space. */
+    private static final Pattern HEADER_VALUE =
+            Pattern.compile("\\^([\\w-]+):(?:(?: |\\\\s)[*+?]?|$|(?=\\(?\\.\\*))(.*)");
+
+    private static final Pattern HEADER_IN_GROUP = Pattern.compile("\\^\\(([\\w-]+): ?\\.\\*\\)\\$?");
 
     /** Matches an expression for a request line: a group for any method, and a path that ends with a group. */
     private static final Pattern REQUEST_LINE =
@@ -70,8 +78,12 @@ final class LegacyRules {
                         .map(header -> List.of(
                                 "add-header", header.group(1), header.group(2).replace("%", "%%")));
             case "reqdel", "reqidel", "rspdel", "rspidel" ->
-                match(WHOLE_HEADER, line.word(1)).map(header -> List.of("del-header", header.group(1)));
-            case "reqrep", "reqirep" -> rewrite(line);
+                match(WHOLE_HEADER, line.word(1))
+                        .map(header -> List.of("del-header", header.group(1)))
+                        .or(() -> match(START_OF_NAME, line.word(1))
+                                .map(start -> List.of("del-header", start.group(1), "-m", "beg")));
+            case "reqrep", "reqirep" -> rewrite(line).or(() -> headerReplacement(line));
+            case "rsprep", "rspirep" -> headerReplacement(line);
             default -> Optional.empty();
         };
     }
@@ -90,6 +102,28 @@ final class LegacyRules {
                 .flatMap(search -> match(NEW_REQUEST_LINE, replacement)
                         .map(result -> List.of(
                                 "replace-uri", "^" + search.group(1), withoutMethodGroup(result.group(1)), flag)));
+    }
+
+    /** HAProxy replaces the whole line, so the replacement has to start with the same name. */
+    private static Optional<List<String>> headerReplacement(HaproxyDirective line) {
+        String with = line.word(2).replace("%", "%%");
+        Optional<Matcher> whole = match(HEADER_IN_GROUP, line.word(1))
+                .filter(_ -> with.startsWith("\\1") && with.lastIndexOf("\\1") == 0);
+        if (whole.isPresent()) {
+            return Optional.of(List.of("replace-header", whole.get().group(1), "(.*)", with));
+        }
+        return match(HEADER_VALUE, line.word(1))
+                .flatMap(search -> match(HEADER, with)
+                        .filter(header -> header.group(1).equalsIgnoreCase(search.group(1)))
+                        .map(header -> {
+                            String value = search.group(2).isEmpty() ? ".*" : search.group(2);
+                            boolean ignoresCase = line.word(0).endsWith("irep") && value.matches(".*[a-zA-Z].*");
+                            return List.of(
+                                    "replace-header",
+                                    search.group(1),
+                                    (ignoresCase ? "(?i)^" : "^") + value,
+                                    header.group(2));
+                        }));
     }
 
     private static String withoutMethodGroup(String replacement) {

@@ -1,17 +1,22 @@
 package io.headgate.importer.haproxy;
 
+import io.headgate.configuration.yaml.TextRule;
 import io.headgate.importer.haproxy.KeywordOptions.Option;
 import io.headgate.importer.header.HeaderText;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.UniqueNames;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.source.Ledger;
+import io.headgate.proxy.template.Template;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -27,12 +32,29 @@ final class LocalReplies {
 
     private static final Pattern STOCK_BODY = Pattern.compile("(?s)<html><body><h1>[0-9]{3} [^<]*</h1>[^<]*</body>.*");
 
-    /** The statuses with which Headgate reports that it got no response from an endpoint. */
-    private static final List<Integer> GATEWAY_ERRORS = List.of(502, 503, 504);
+    /** The statuses with which Headgate reports that it has no response of an endpoint to send. */
+    private static final List<Integer> GATEWAY_ERRORS = List.of(500, 502, 503, 504);
 
     private record Reply(OutputMap action, Map<String, ValueTemplate> headers) {
         static Reply of(int status) {
             return new Reply(OutputMap.of("respond", OutputMap.of("status", status)), new LinkedHashMap<>());
+        }
+
+        /** Makes a file the body. It replaces an empty response as an error page, which only some statuses can have. */
+        Reply withFile(Path body) {
+            OutputMap respond = action.map("respond");
+            Object status = Objects.requireNonNull(respond.get("status"));
+            boolean isReplaced = status instanceof Long number && number >= 300;
+            OutputMap page = OutputMap.of("status", isReplaced ? status : 404).put("file", body.toString());
+            Optional.ofNullable(respond.get("content-type")).ifPresent(type -> page.put("content-type", type));
+            action.put("respond", OutputMap.of("status", isReplaced ? status : 404))
+                    .put("error-pages", List.of(isReplaced ? page : page.put("as", status)));
+            return this;
+        }
+
+        boolean allowsBody() {
+            return !(action.map("respond").get("status") instanceof Long status
+                    && Set.of(204L, 205L, 304L).contains(status));
         }
     }
 
@@ -78,6 +100,7 @@ final class LocalReplies {
         boolean usesErrorPage = !action.is("return");
         Reply reply = Reply.of(status);
         OutputMap respond = reply.action().map("respond");
+        Path bodyFile = null;
         for (int i = 1; i < action.words().size(); i++) {
             String keyword = action.word(i);
             if (keyword.equals("default-errorfiles")) {
@@ -88,24 +111,52 @@ final class LocalReplies {
             switch (keyword) {
                 case "status", "deny_status" -> {
                     status = action.number(value);
+                    if (status < 200 || status > 599) {
+                        throw action.error("status " + value + " (expected: 200..599)");
+                    }
                     respond.put("status", status);
                 }
                 case "content-type" -> setType(reply, value, action.entry());
                 case "hdr" ->
-                    samples.format(action.word(++i)).ifPresent(text -> addHeader(reply, value, text, action.entry()));
+                    samples.format(action.word(++i).strip())
+                            .ifPresent(text -> addHeader(reply, value, text, action.entry()));
                 case "errorfile" -> {
-                    return rawResponse(action, value).orElse(reply);
+                    return rawResponse(action, value, status).orElse(reply);
+                }
+                case "file" -> {
+                    Optional<String> body =
+                            file.page(value, action).filter(text -> text.length() <= MAX_BODY_CHARACTERS);
+                    body.ifPresent(text -> respond.put("body", text));
+                    bodyFile = body.isPresent()
+                            ? null
+                            : file.findPage(value, action).orElse(file.path(value, action));
                 }
                 default -> body(keyword, value, samples).ifPresent(body -> respond.put("body", body));
             }
+        }
+        if (!reply.allowsBody()) {
+            return withoutBody(reply, action.entry());
+        }
+        if (bodyFile != null) {
+            action.entry().differs("Headgate reads " + bodyFile + " when it runs. It may have 1 MiB.");
+            return reply.withFile(bodyFile);
         }
         return usesErrorPage && !respond.has("body") && !action.is("http-error")
                 ? errorPage(branch, status).orElse(reply)
                 : reply;
     }
 
+    private static Reply withoutBody(Reply reply, Ledger.Entry entry) {
+        OutputMap respond = reply.action().map("respond");
+        if (respond.has("body") && !"".equals(respond.get("body"))) {
+            entry.differs("A response with this status has no body.");
+        }
+        respond.remove("body");
+        return reply;
+    }
+
     private static void setType(Reply reply, String type, Ledger.Entry entry) {
-        if (HeaderText.isMediaType(type)) {
+        if (TextRule.CONTENT_TYPE.accepts(type)) {
             reply.action().map("respond").put("content-type", type);
         } else {
             entry.unsupported("The content type must be a media type such as text/plain.");
@@ -114,7 +165,7 @@ final class LocalReplies {
 
     private static void addHeader(Reply reply, String name, ValueTemplate value, Ledger.Entry entry) {
         String header = name.toLowerCase(Locale.ROOT);
-        if (!HeaderText.isName(header) || !HeaderText.isValue(value)) {
+        if (!TextRule.TOKEN.accepts(header) || header.equals("host") || !AcceptedValues.isHeaderValue(value)) {
             entry.unsupported(HeaderText.ADVICE);
         } else if (!HeaderActions.HOP_BY_HOP.matcher(header).matches()) {
             reply.headers()
@@ -125,7 +176,7 @@ final class LocalReplies {
     private Optional<ValueTemplate> body(String keyword, String value, SampleExpressions samples) {
         Optional<String> text = switch (keyword) {
             case "string", "lf-string" -> Optional.of(value);
-            case "file", "lf-file" -> file.read(value, samples.line());
+            case "lf-file" -> file.page(value, samples.line());
             default -> Optional.empty();
         };
         text = text.filter(body -> body.length() <= MAX_BODY_CHARACTERS);
@@ -173,7 +224,7 @@ final class LocalReplies {
 
     private Optional<Reply> page(RequestBranch branch, HaproxyDirective line, int status) {
         Optional<Reply> page = switch (line.word(0)) {
-            case "errorfile" -> rawResponse(line, line.word(2));
+            case "errorfile" -> rawResponse(line, line.word(2), status);
             case "http-error" -> Optional.of(parse(branch, line, status));
             default ->
                 Optional.of(redirect(
@@ -187,20 +238,34 @@ final class LocalReplies {
     }
 
     /** Reads a file with a whole HTTP response. */
-    private Optional<Reply> rawResponse(HaproxyDirective line, String name) {
-        String[] parts = file.read(name, line).orElse("").split("\n\n", 2);
+    private Optional<Reply> rawResponse(HaproxyDirective line, String name, int status) {
+        Optional<String> text = file.page(name, line);
+        String[] parts = text.orElse("").split("\n\n", 2);
         String body = parts.length == 2 ? parts[1] : "";
         List<String> head = List.of(parts[0].split("\n", -1));
-        if (STOCK_PAGE.matcher(name).matches()
-                && (parts[0].isEmpty() || STOCK_BODY.matcher(body).matches())) {
+        if (name.equals("/dev/null")
+                || text.filter(String::isBlank).isPresent()
+                || (STOCK_PAGE.matcher(name).matches()
+                        && (text.isEmpty() || STOCK_BODY.matcher(body).matches()))) {
             return Optional.empty();
+        }
+        if (text.isEmpty()) {
+            Path page = bodyFile(name, line);
+            line.entry()
+                    .differs("It is not a text file on this machine. Save its body, without the status line"
+                            + " and the headers, as "
+                            + page + ". If its status is not " + status + ", set the page's as.");
+            return Optional.of(Reply.of(status).withFile(page));
         }
         Matcher statusLine = STATUS_LINE.matcher(head.getFirst());
-        if (!statusLine.matches() || body.length() > MAX_BODY_CHARACTERS) {
-            line.entry().unsupported("The file must be on this machine, and hold a response of at most 64 KiB.");
-            return Optional.empty();
+        if (!statusLine.matches()) {
+            line.entry()
+                    .differs("The file has no status line, so all of it is sent as HTML with the status " + status
+                            + ".");
+            body = text.get();
+            head = List.of("", "content-type: text/html");
         }
-        Reply reply = Reply.of(Integer.parseInt(statusLine.group(1)));
+        Reply reply = Reply.of(statusLine.matches() ? Integer.parseInt(statusLine.group(1)) : status);
         reply.action().map("respond").put("body", body);
         for (String header : head.subList(1, head.size())) {
             String[] field = header.split(":", 2);
@@ -210,13 +275,35 @@ final class LocalReplies {
                 addHeader(reply, field[0], ValueTemplate.literal(field[1].strip()), line.entry());
             }
         }
+        if (!reply.allowsBody()) {
+            return Optional.of(withoutBody(reply, line.entry()));
+        }
+        if (body.length() > MAX_BODY_CHARACTERS) {
+            Path page = bodyFile(name, line);
+            line.entry()
+                    .differs("It has more than 64 KiB. Save its body, of up to 1 MiB, as " + page
+                            + ". Errors of a pool get only its content type, and no other header.");
+            return Optional.of(reply.withFile(page));
+        }
         return Optional.of(reply);
+    }
+
+    /** Returns the name of the file in which the user has to save the body of a response. */
+    private Path bodyFile(String name, HaproxyDirective line) {
+        return file.path(name.endsWith(".http") ? name.replaceFirst("http$", "html") : name + ".body", line);
     }
 
     /** Adds the {@code error-pages} of a route that forwards. Each page is an internal route. */
     void addErrorPages(RequestBranch branch, OutputMap route) {
         for (int status : GATEWAY_ERRORS) {
             errorPage(branch, status).ifPresent(reply -> {
+                if (reply.action().get("error-pages") instanceof List<?> list
+                        && list.getFirst() instanceof OutputMap own) {
+                    OutputMap entry = own.copy().put("status", status);
+                    Object sent = Objects.requireNonNull(own.get(own.has("as") ? "as" : "status"));
+                    route.add("error-pages", sent.equals((long) status) ? entry : entry.put("as", sent));
+                    return;
+                }
                 OutputMap page = reply.action().copy();
                 reply.headers().forEach(page.map("headers").map("response").map("set")::put);
                 String name = internalRoutes.computeIfAbsent(page, _ -> routeNames.claim("error-" + status));
@@ -241,7 +328,8 @@ final class LocalReplies {
     /** Ends a branch with a redirect. One whose target is unknown may lead to a login, so it becomes a denial. */
     void redirect(RequestBranch branch, HaproxyDirective action) {
         var options = KeywordOptions.of(action, 1, Pattern.compile("location|prefix|scheme|code|(set|clear)-cookie"));
-        options.account(Pattern.compile("location|prefix|scheme|code|(set|clear)-cookie|drop-query|append-slash"));
+        options.account(Pattern.compile(
+                "location|prefix|scheme|code|(set|clear)-cookie|drop-query|append-slash" + "|keep-query"));
         var samples = new SampleExpressions(file, branch, action);
         // HAProxy sends the location as it is, so a line break in it starts another header.
         List<String> lines = List.of(options.value("location").split("\r?\n", -1));
@@ -251,7 +339,18 @@ final class LocalReplies {
             branch.deny(action.entry(), "Headgate has no variables for the target of this redirect.");
             return;
         }
-        Reply reply = redirect(options.get("code").map(Option::number).orElse(302), location.get(), action.entry());
+        int status = options.get("code").map(Option::number).orElse(302);
+        if (!Set.of(301, 302, 303, 307, 308).contains(status)) {
+            throw action.error("code " + status + " (expected: 301, 302, 303, 307 or 308)");
+        }
+        ValueTemplate target = location.get();
+        if (options.has("keep-query") && options.has("location")) {
+            if (!branch.query().equals(RequestBranch.QUERY)) {
+                action.entry().differs("It keeps the query that the client sent.");
+            }
+            target = target.plus(ValueTemplate.variable(lines.getFirst().contains("?") ? "&query" : "?query"));
+        }
+        Reply reply = redirect(status, target, action.entry());
         for (String line : lines.subList(1, lines.size())) {
             String[] field = line.split(":", 2);
             if (field.length == 2 && !field[0].matches("(?i)location|content-type")) {
@@ -285,6 +384,7 @@ final class LocalReplies {
     private static Reply redirect(int status, ValueTemplate target, Ledger.Entry entry) {
         ValueTemplate location = HeaderText.location(target, entry);
         boolean isUrl = !HeaderText.needsPlainHeader(location)
+                && AcceptedValues.accepts(Template.Kind.LOCATION, location)
                 && location.toString().matches("(https?://|/(?!/)|\\$\\{(uri|path|map\\.[\\w-]+)}).*");
         Reply reply = isUrl
                 ? new Reply(
@@ -292,7 +392,7 @@ final class LocalReplies {
                         new LinkedHashMap<>())
                 : Reply.of(status);
         if (!isUrl) {
-            reply.headers().put("location", location);
+            addHeader(reply, "location", location, entry);
         }
         if (status != 301 && status != 308) {
             reply.headers().put("cache-control", ValueTemplate.literal("no-cache"));

@@ -68,7 +68,7 @@ record ProxyRule(
         }
         section.use("monitor-uri")
                 .ifPresent(line -> rules.add(conditional(section, line, "{", "path", line.word(1), "}")));
-        rules.addAll(ofSets(section, "http-request"));
+        rules.addAll(withChallengesFirst(ofSets(section, "http-request")));
         List<HaproxyDirective> stats = section.all("stats");
         if (!stats.isEmpty()) {
             String uri = section.use("stats uri").map(line -> line.word(2)).orElse("/haproxy?stats");
@@ -77,6 +77,26 @@ record ProxyRule(
         rules.addAll(LegacyRules.ofRequest(section));
         rules.addAll(ofKeyword(section, "redirect"));
         return rules;
+    }
+
+    /** Rewrites {@code allow if A} before a plain {@code auth} as {@code auth unless A} before a plain {@code allow}. */
+    static List<ProxyRule> withChallengesFirst(List<ProxyRule> rules) {
+        List<ProxyRule> result = new ArrayList<>(rules);
+        for (int i = 0; i + 1 < rules.size(); i++) {
+            ProxyRule allow = rules.get(i);
+            ProxyRule auth = rules.get(i + 1);
+            if (allow.action.is("allow")
+                    && allow.condition.indexOf("if") == 0
+                    && auth.action.is("auth")
+                    && auth.condition.isEmpty()) {
+                List<String> unless = new ArrayList<>(allow.condition);
+                unless.set(0, "unless");
+                allow.line.entry().translated();
+                result.set(i, new ProxyRule(auth.section, auth.line, auth.ruleSet, auth.action, unless));
+                result.set(i + 1, allow.step("allow"));
+            }
+        }
+        return result;
     }
 
     /** Returns whether a line has the action of a restriction, after a keyword such as {@code http-requst}. */
@@ -142,13 +162,17 @@ record ProxyRule(
                 && (action.word(0).matches("deny|block|tarpit|reject|silent-drop") || action.is("return status 429"));
     }
 
-    /** Returns the request headers that the rule or its ACLs may read, in lower case. */
-    Set<String> headersRead() {
+    /** Returns the words of the rule and of its ACLs. */
+    Stream<String> wordsRead() {
         Stream<String> ofAcls = condition.stream()
                 .flatMap(word -> section.acls(word.replaceFirst("^!+", "")).stream())
                 .flatMap(acl -> acl.words().stream());
-        return Stream.of(action.words().stream(), condition.stream(), ofAcls)
-                .flatMap(words -> words)
+        return Stream.of(action.words().stream(), condition.stream(), ofAcls).flatMap(words -> words);
+    }
+
+    /** Returns the request headers that the rule or its ACLs may read, in lower case. */
+    Set<String> headersRead() {
+        return wordsRead()
                 .flatMap(word -> READS_HEADER.matcher(word).results())
                 .map(fetch -> fetch.group(1) != null
                         ? fetch.group(1).toLowerCase(Locale.ROOT)

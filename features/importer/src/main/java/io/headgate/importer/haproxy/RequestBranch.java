@@ -178,6 +178,31 @@ final class RequestBranch {
         removedStart = start;
     }
 
+    /** Returns an equal text in which a map extracts the groups of the route's path. */
+    Optional<ValueTemplate> withoutGroups(ValueTemplate text, SampleMaps maps) {
+        if (text.variables().noneMatch(variable -> variable.matches("[1-9]"))) {
+            return Optional.of(text);
+        }
+        return captures.conjuncts().stream()
+                .findFirst()
+                .flatMap(first -> first instanceof AclCondition.ValueTest test && test.subject() == Subject.PATH
+                        ? Optional.of(maps.replaced(
+                                "path", PATH, test.patterns().getFirst().regex(".*"), text))
+                        : Optional.empty());
+    }
+
+    /** Returns whether a rule that is left may keep a request from the servers. */
+    boolean mayBeRestricted(HaproxyFile file) {
+        return rules.stream()
+                .anyMatch(rule ->
+                        rule.controlsAccess() || (rule.action().is("use_backend") && rule.needsExactCondition(file)));
+    }
+
+    /** Returns the fetch {@code src}. */
+    FetchedSample source() {
+        return variable("src").orElse(FetchedSample.part(Subject.CLIENT, ""));
+    }
+
     /** Whether anything but the path uses the groups of the last expression, which another one would replace. */
     boolean usesGroups() {
         return Stream.of(

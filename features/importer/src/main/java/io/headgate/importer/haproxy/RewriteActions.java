@@ -3,6 +3,7 @@ package io.headgate.importer.haproxy;
 import io.headgate.importer.haproxy.AclCondition.Subject;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
+import io.headgate.proxy.template.Template;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -17,6 +18,7 @@ record RewriteActions(HaproxyDirective action, SampleExpressions samples) {
             Pattern.compile("%\\[(?:path|pathq|url),regsub\\((?:\"([^\"]*)\"|'([^']*)'|([^,]*)),"
                     + "[\"']?([^,\"']*)[\"']?(?:,([gi]*))?\\)]");
     private static final Pattern BACK_REFERENCE = Pattern.compile("\\\\([0-9])|\\\\(.)|[^\\\\]+");
+    private static final Pattern FIXED_START = Pattern.compile("\\^(?:[\\w/-]|\\\\[./])+");
     private static final Pattern URL_TEXT = Pattern.compile("[!-~&&[^#\"<>\\\\^`|]]*");
 
     Optional<RuleEffect> effect() {
@@ -30,17 +32,19 @@ record RewriteActions(HaproxyDirective action, SampleExpressions samples) {
         }
         String[] parts = action.word(1).split("\\?(?![^\\[]*])", 2);
         if (action.is("set-query")) {
-            return text(action.word(1)).map(query -> RuleEffect.harmless(taken -> taken.setQuery(query)));
+            return query(action.word(1)).map(query -> RuleEffect.harmless(taken -> taken.setQuery(query)));
         }
         Optional<ValueTemplate> query = parts.length == 2
-                ? text(parts[1])
+                ? query(parts[1])
                 : Optional.of(action.is("set-path") ? samples.branch().query() : ValueTemplate.EMPTY);
-        Optional<ValueTemplate> path = text(parts[0]).flatMap(this::asPath);
+        Optional<ValueTemplate> target = text(parts[0]);
+        boolean keepsQuery = target.filter(text -> text.uses("uri")).isPresent();
+        Optional<ValueTemplate> path = target.map(text ->
+                        text.replace(name -> name.equals("uri") ? RequestBranch.PATH : ValueTemplate.variable(name)))
+                .flatMap(this::asPath);
         return query.flatMap(newQuery -> path.map(newPath -> RuleEffect.harmless(taken -> {
-            taken.setPath(
-                    newPath.replace(name -> name.equals("uri") ? RequestBranch.PATH : ValueTemplate.variable(name)),
-                    AclCondition.always());
-            taken.setQuery(newPath.uses("uri") ? RequestBranch.QUERY : newQuery);
+            taken.setPath(newPath, AclCondition.always());
+            taken.setQuery(keepsQuery ? RequestBranch.QUERY : newQuery);
         })));
     }
 
@@ -51,10 +55,18 @@ record RewriteActions(HaproxyDirective action, SampleExpressions samples) {
                         : unsupported("The result contains characters that a URL cannot."));
     }
 
+    private Optional<ValueTemplate> query(String format) {
+        return text(format)
+                .flatMap(query -> AcceptedValues.accepts(Template.Kind.QUERY, query)
+                        ? Optional.of(query)
+                        : unsupported("The result is not a query."));
+    }
+
     private Optional<ValueTemplate> asPath(ValueTemplate text) {
-        return text.text().startsWith("/") || (text.text().isEmpty() && !text.isLiteral())
+        return AcceptedValues.accepts(Template.Kind.PATH, text)
                 ? Optional.of(text)
-                : unsupported("The result is not a path. Use rewrite.path and rewrite.host.");
+                : unsupported(
+                        "The result is not a path without empty or dot segments. Use rewrite.path and rewrite.host.");
     }
 
     /** Expresses the replacement of a part of the path as one of the whole path. */
@@ -84,11 +96,25 @@ record RewriteActions(HaproxyDirective action, SampleExpressions samples) {
         }
         boolean readsQuery = !action.word(0).endsWith("-path");
         if (readsQuery
+                && FIXED_START.matcher(search).matches()
+                && samples.branch().path() instanceof FetchedSample.Part) {
+            // The replacement takes the place of the whole URL, so the query is dropped.
+            return replacePath(search, replacement, ignoreCase)
+                    .map(effect -> new RuleEffect(
+                            effect.requires(),
+                            effect.action().andThen(taken -> taken.setQuery(ValueTemplate.EMPTY)),
+                            /* fallback= */ null));
+        }
+        if (readsQuery
                 && (search.contains("\\?")
                         || !search.matches(".*\\.\\*\\)+\\??\\$?")
                         || !replacement.matches(".*\\\\[1-9]"))) {
             return unsupported("Headgate's expressions match the path without the query. Use rewrite.query.");
         }
+        return replacePath(search, replacement, ignoreCase);
+    }
+
+    private Optional<RuleEffect> replacePath(String search, String replacement, boolean ignoreCase) {
         FetchedSample path = samples.branch().path();
         if (path instanceof FetchedSample.Rewritten(var _, var origin)) {
             if (origin.excludes(search, ignoreCase)) {
@@ -97,20 +123,43 @@ record RewriteActions(HaproxyDirective action, SampleExpressions samples) {
             Optional<String> combined = origin.search(search)
                     .filter(_ -> !replacement.contains("%") && !samples.branch().usesGroups());
             if (combined.isPresent()) {
-                return replace(FetchedSample.part(Subject.PATH, ""), combined.get(), replacement, ignoreCase);
+                return replaceFirst(combined.get(), replacement, ignoreCase);
             }
-            path = new FetchedSample.Text(path.template().orElseThrow());
         }
-        return replace(path, search, replacement, ignoreCase);
+        return path instanceof FetchedSample.Part
+                ? replaceFirst(search, replacement, ignoreCase)
+                : replaceAgain(path.template().orElseThrow(), search, replacement, ignoreCase);
     }
 
-    private Optional<RuleEffect> replace(FetchedSample path, String search, String replacement, boolean ignoreCase) {
+    /** Replaces a path that an earlier rule has rewritten. A route has one expression, so this one goes into a map. */
+    private Optional<RuleEffect> replaceAgain(
+            ValueTemplate path, String search, String replacement, boolean ignoreCase) {
+        Optional<WholeRegex> regex = WholeRegex.ofSearch(search, ignoreCase);
+        SampleMaps maps = samples.file().maps();
+        Optional<ValueTemplate> key = samples.branch().withoutGroups(path, maps);
+        if (regex.isEmpty() || key.isEmpty() || replacement.contains("%")) {
+            return unsupported("Headgate cannot apply this to a rewritten path. Combine it with the earlier rule.");
+        }
+        Optional<ValueTemplate> with =
+                withCaptures(replacement, regex.get().groups()).flatMap(this::asPath);
+        if (!path.isLiteral()) {
+            return with.map(text -> RuleEffect.harmless(taken ->
+                    taken.setPath(maps.replaced("path", key.get(), regex.get().regex(), text), AclCondition.always())));
+        }
+        Matcher groups = Pattern.compile(regex.get().regex()).matcher(path.text());
+        if (!groups.matches()) {
+            return Optional.of(new RuleEffect(AclCondition.never(), _ -> {}, /* fallback= */ null));
+        }
+        return with.map(text -> text.replace(group ->
+                        ValueTemplate.literal(Objects.requireNonNullElse(groups.group(Integer.parseInt(group)), ""))))
+                .flatMap(this::asPath)
+                .map(text -> RuleEffect.harmless(taken -> taken.setPath(text, AclCondition.always())));
+    }
+
+    private Optional<RuleEffect> replaceFirst(String search, String replacement, boolean ignoreCase) {
         var comparison =
                 new AclComparison("reg", ignoreCase, List.of(search), /* mustBeExact= */ () -> false, action.entry());
-        AclCondition matches = comparison.of(path);
-        if (matches.equals(AclCondition.always())) {
-            return unsupported("Headgate rewrites a path once. Combine this rule with the earlier one.");
-        }
+        AclCondition matches = comparison.of(FetchedSample.part(Subject.PATH, ""));
         int groups =
                 WholeRegex.ofSearch(search, ignoreCase).map(WholeRegex::groups).orElse(0);
         Optional<String> removed = PathOrigin.removedBy(search).map(start -> ignoreCase ? "(?i:" + start + ")" : start);

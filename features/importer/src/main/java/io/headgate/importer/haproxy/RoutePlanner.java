@@ -1,13 +1,18 @@
 package io.headgate.importer.haproxy;
 
 import io.headgate.importer.haproxy.AclCondition.Negation;
-import io.headgate.importer.haproxy.AclCondition.Subject;
 import io.headgate.importer.haproxy.AclCondition.Undecidable;
 import io.headgate.importer.haproxy.AclCondition.ValueTest;
 import io.headgate.importer.output.OutputMap;
+import io.headgate.importer.output.ValueTemplate;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -23,9 +28,16 @@ final class RoutePlanner {
     /** Bounds the recursion. */
     private static final int MAX_CONDITIONS_PER_ROUTE = 64;
 
+    /** With fewer rules left, routes of their own for the requests that a limit counts are easier to read than a map. */
+    private static final int MIN_RULES_FOR_MAP = 4;
+
+    private record Fork(AclCondition condition, List<PlannedRoute> routes) {}
+
     private final HaproxyFile file;
     private final RuleActions actions;
-    private final List<PlannedRoute> routes = new ArrayList<>();
+    /** The branches that have forked from each branch under exploration, the innermost first. */
+    private final Deque<List<Fork>> forks = new ArrayDeque<>();
+
     private final int maxRoutes;
     private int explored;
     private boolean isTooLarge;
@@ -39,7 +51,7 @@ final class RoutePlanner {
     /** Returns routes of which the first that matches a request treats it as HAProxy would. The last matches all. */
     static List<PlannedRoute> plan(HaproxyFile file, RuleActions actions, RequestBranch start) {
         var planner = new RoutePlanner(file, actions, MAX_EXTRA_ROUTES + MAX_ROUTES_PER_RULE * start.ruleCount());
-        planner.explore(start.copy());
+        List<PlannedRoute> routes = planner.explore(start.copy());
         if (planner.isTooLarge) {
             start.deny(
                     start.frontend().header().entry(),
@@ -47,19 +59,43 @@ final class RoutePlanner {
                             + " routes. Move rules into the backends that need them.");
             return List.of(start.finish(file.maps()));
         }
-        return planner.routes;
+        return routes;
     }
 
-    private void explore(RequestBranch branch) {
+    private List<PlannedRoute> explore(RequestBranch branch) {
+        forks.push(new ArrayList<>());
         isTooLarge |= ++explored > maxRoutes || branch.facts().guard().size() > MAX_CONDITIONS_PER_ROUTE;
         for (var next = branch.nextRule(); next.isPresent() && !isTooLarge; next = branch.nextRule()) {
             step(next.get(), branch);
         }
-        PlannedRoute route = branch.finish(file.maps());
-        while (!routes.isEmpty() && routes.getLast().isCoveredBy(route)) {
-            routes.removeLast();
+        Deque<PlannedRoute> routes = new ArrayDeque<>(List.of(branch.finish(file.maps())));
+        for (Fork fork : forks.pop().reversed()) {
+            if (!repeats(fork, routes)) {
+                for (PlannedRoute route : fork.routes().reversed()) {
+                    if (!route.isCoveredBy(routes.getFirst())) {
+                        routes.addFirst(route);
+                    }
+                }
+            }
         }
-        routes.add(route);
+        return List.copyOf(routes);
+    }
+
+    /** Returns whether the condition of a fork makes no difference, because the routes that follow do the same. */
+    private static boolean repeats(Fork fork, Deque<PlannedRoute> following) {
+        if (fork.routes().size() != following.size()) {
+            return false;
+        }
+        Iterator<PlannedRoute> others = following.iterator();
+        for (PlannedRoute route : fork.routes()) {
+            PlannedRoute other = others.next();
+            Set<AclCondition> guard = new HashSet<>(other.guard());
+            guard.addAll(fork.condition().conjuncts());
+            if (!route.isCoveredBy(other) || !guard.containsAll(route.guard())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private void step(ProxyRule rule, RequestBranch branch) {
@@ -76,6 +112,10 @@ final class RoutePlanner {
                 .simplify(AclCondition.allOf(List.of(AclReader.read(file, branch, rule), effect.requires())));
         if (effect.onlyEditsHeaders() && written.leaves().allMatch(ValueTest.class::isInstance)) {
             editHeaders(rule, effect, written, branch);
+            return;
+        }
+        if (actions.applyByMap(rule, written, branch)) {
+            rule.line().entry().translated();
             return;
         }
         AclCondition condition = withoutRates(rule, written, branch).mapLeaves(RoutePlanner::forRouting);
@@ -134,7 +174,7 @@ final class RoutePlanner {
             return condition;
         }
         List<AclCondition> others = new ArrayList<>();
-        for (AclCondition alternative : condition.alternatives()) {
+        for (AclCondition alternative : withRatesApart(condition)) {
             List<AclCondition> scope = new ArrayList<>(alternative.conjuncts());
             Optional<AclCondition> rate = scope.stream()
                     .filter(AclCondition.RateExceeded.class::isInstance)
@@ -144,7 +184,13 @@ final class RoutePlanner {
                     && AclCondition.allOf(scope).leaves().allMatch(ValueTest.class::isInstance)) {
                 OutputMap settings = limit.copy();
                 scope.removeIf(each -> exempt(each, settings));
-                String name = actions.limit(rule, table, settings);
+                if (!scope.isEmpty() && branch.ruleCount() >= MIN_RULES_FOR_MAP && narrowKey(settings, scope)) {
+                    scope.clear();
+                }
+                rule.line()
+                        .entry()
+                        .differs("A limit counts the requests that meet the other conditions, and rejects with 429.");
+                String name = actions.limit(table, settings);
                 if (!branch.hasLimit(name)) {
                     fork(branch, AclCondition.allOf(scope), taken -> {
                         taken.addLimit(name);
@@ -161,9 +207,36 @@ final class RoutePlanner {
         return AclCondition.anyOf(others);
     }
 
+    /** Returns the alternatives of a condition, with one for each of the rates of which any may be exceeded. */
+    private static List<AclCondition> withRatesApart(AclCondition condition) {
+        List<AclCondition> alternatives = new ArrayList<>();
+        for (AclCondition alternative : condition.alternatives()) {
+            AclCondition rates = alternative.conjuncts().stream()
+                    .filter(part -> part.leaves().anyMatch(AclCondition.RateExceeded.class::isInstance))
+                    .findFirst()
+                    .orElse(AclCondition.always());
+            for (AclCondition each : rates.alternatives()) {
+                alternatives.add(AclCondition.allOf(alternative.conjuncts().stream()
+                        .map(part -> part.equals(rates) ? each : part)
+                        .toList()));
+            }
+        }
+        return alternatives;
+    }
+
+    /** Adds a part to a limit's key that is missing unless some conditions hold, and returns whether there is one. */
+    private boolean narrowKey(OutputMap limit, List<AclCondition> scope) {
+        Optional<ValueTemplate> counted = file.maps()
+                .choice("counted", AclCondition.allOf(scope), ValueTemplate.literal("1"), ValueTemplate.EMPTY);
+        counted.ifPresent(map -> limit.put(
+                        "key", List.of(String.valueOf(limit.get("key")), StickCounters.mapKey(map, file.maps())))
+                .put("missing", "skip"));
+        return counted.isPresent();
+    }
+
     /** Moves a condition that only excludes some clients into a limit, and returns whether it was one. */
     private static boolean exempt(AclCondition condition, OutputMap limit) {
-        if (condition instanceof Negation(ValueTest clients) && clients.subject() == Subject.CLIENT) {
+        if (StickCounters.isExemption(condition) && condition instanceof Negation(ValueTest clients)) {
             clients.patterns().forEach(network -> limit.add("exempt", network.text()));
             return true;
         }
@@ -192,7 +265,8 @@ final class RoutePlanner {
                 RequestBranch taken = branch.copy();
                 taken.facts().require(open);
                 action.accept(taken);
-                explore(taken);
+                List<PlannedRoute> routes = explore(taken);
+                forks.getFirst().add(new Fork(open, routes));
                 branch.facts().exclude(open);
             }
         }

@@ -1,9 +1,12 @@
 package io.headgate.importer.haproxy;
 
+import io.headgate.importer.haproxy.AclCondition.Subject;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.Units;
+import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.source.Ledger;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +31,7 @@ final class RuleActions {
     private static final Pattern SCHEDULING = Pattern.compile("set-nice|set-priority-.*|disable-l7-retry");
 
     /** Actions that Headgate lacks and that cannot keep a request from a backend. */
-    private static final Pattern HARMLESS = Pattern.compile("cache-(use|store)|early-hint|normalize-uri|set-(method"
+    private static final Pattern HARMLESS = Pattern.compile("early-hint|normalize-uri|set-(method"
             + "|timeout|mark|tos|[bf]c-mark|[bf]c-tos|bandwidth-limit|src-port)");
 
     /** The rule set of a redirect with {@code append-slash}, once the path is known not to end with one. */
@@ -53,17 +56,18 @@ final class RuleActions {
         Ledger.Entry entry = rule.line().entry();
         var samples = new SampleExpressions(file, branch, rule.line());
         if (file.tracks(name)) {
-            FetchedSample key = samples.sample(rule.action().word(1));
+            FetchedSample key = new StickCounters(file, branch, rule.line()).key(rule);
             return Optional.of(new RuleEffect(
                     AclCondition.always(),
-                    taken -> StickCounters.track(rule, key, taken),
-                    (taken, reason) -> StickCounters.track(rule, new FetchedSample.Unavailable(reason), taken)));
+                    taken -> new StickCounters(file, taken, rule.line()).track(rule, key),
+                    (taken, reason) -> new StickCounters(file, taken, rule.line())
+                            .track(rule, new FetchedSample.Unavailable(reason))));
         }
         if (name.equals("set-timeout")
                 && !rule.isForResponse()
                 && String.join(" ", rule.action().wordsFrom(1)).matches("(server|tunnel) [0-9]\\w*")) {
-            FetchedSample time = FetchedSample.constant(
-                    Units.timeout(rule.action().time(rule.action().word(2))));
+            Duration written = rule.action().time(rule.action().word(2));
+            FetchedSample time = FetchedSample.constant(written.isZero() ? "none" : Units.timeout(written));
             return Optional.of(RuleEffect.harmless(
                     taken -> taken.setVariable("timeout " + rule.action().word(1), time)));
         }
@@ -76,6 +80,10 @@ final class RuleActions {
         }
         if (BOOKKEEPING.matcher(name).matches()) {
             entry.unnecessary("Nothing in the output depends on it.");
+            return Optional.empty();
+        }
+        if (name.matches("cache-(use|store)")) {
+            entry.unsupported(HaproxyVerdicts.NO_CACHE);
             return Optional.empty();
         }
         if (HARMLESS.matcher(name).matches()
@@ -99,10 +107,7 @@ final class RuleActions {
                 new HeaderActions(rule, samples).effect();
             case "set-path", "set-pathq", "set-uri", "set-query", "replace-path", "replace-pathq", "replace-uri" ->
                 new RewriteActions(rule.action(), samples).effect();
-            case "set-src" -> {
-                entry.unsupported("List the proxies in front of Headgate in the listener's trusted-proxies.");
-                yield Optional.of(assignment("src", SampleExpressions.unavailable("src after set-src")));
-            }
+            case "set-src" -> Optional.of(assignment("src", source(rule, samples)));
             case "auth" -> Optional.of(RuleEffect.restricting(rule, authentication(rule, branch)));
             case "wait-for-body" ->
                 Optional.of(RuleEffect.harmless(taken -> BackendForwarding.buffer(rule.line(), taken)))
@@ -114,12 +119,48 @@ final class RuleActions {
         };
     }
 
-    /** Returns the name of the limit that stands for a rule which rejects requests above a rate. */
-    String limit(ProxyRule rule, String table, OutputMap settings) {
+    private static FetchedSample source(ProxyRule rule, SampleExpressions samples) {
+        Optional<ValueTemplate> source = samples.sourceFrom(rule.action().word(1));
+        if (source.isEmpty()) {
+            rule.line().entry().unsupported("List the proxies in front of Headgate in the listener's trusted-proxies.");
+            return SampleExpressions.unavailable("src after set-src");
+        }
         rule.line()
                 .entry()
-                .differs("A token bucket counts the requests that meet the other conditions, and rejects with 429.");
-        return limits.computeIfAbsent(List.of(table, settings), _ -> output.addLimit(table, settings));
+                .differs("Rules and headers use this address. For logs, hashes and PROXY headers to use it too,"
+                        + " list the proxies in trusted-proxies.");
+        return FetchedSample.part(Subject.ADDRESS, SampleMaps.variableOf(source.get()));
+    }
+
+    /** Puts the condition of a rule that sets an address or a key into a map, and returns whether it did. */
+    boolean applyByMap(ProxyRule rule, AclCondition condition, RequestBranch branch) {
+        if (branch.isTcp() || condition.equals(AclCondition.always()) || condition.equals(AclCondition.never())) {
+            return false;
+        }
+        if (file.tracks(rule.action().word(0))) {
+            return new StickCounters(file, branch, rule.line()).trackIf(rule, condition);
+        }
+        if (!rule.action().is("set-src")) {
+            return false;
+        }
+        Optional<ValueTemplate> source = new SampleExpressions(file, branch, rule.line())
+                .sourceFrom(rule.action().word(1))
+                .flatMap(next -> branch.source()
+                        .template()
+                        .flatMap(previous -> file.maps().choice("source", condition, next, previous)));
+        source.ifPresent(
+                map -> branch.setVariable("src", FetchedSample.part(Subject.ADDRESS, SampleMaps.variableOf(map))));
+        return source.isPresent();
+    }
+
+    /** Returns the name of the limit with these settings. Limits that differ only in a ban are one, with the ban. */
+    String limit(String preferredName, OutputMap settings) {
+        String name = limits.computeIfAbsent(
+                List.of(preferredName, settings.copy().remove("ban")), _ -> output.addLimit(preferredName, settings));
+        if (settings.get("ban") instanceof String ban) {
+            output.document().map("limits").map(name).put("ban", ban);
+        }
+        return name;
     }
 
     private Consumer<RequestBranch> authentication(ProxyRule rule, RequestBranch branch) {

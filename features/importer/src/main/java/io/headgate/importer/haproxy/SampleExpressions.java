@@ -1,6 +1,8 @@
 package io.headgate.importer.haproxy;
 
+import io.headgate.configuration.yaml.TextRule;
 import io.headgate.importer.haproxy.AclCondition.Subject;
+import io.headgate.importer.output.OutputTable;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
 import java.util.List;
@@ -17,6 +19,11 @@ import java.util.stream.IntStream;
 /** Evaluates the sample expressions and log formats in one rule, for the requests on one branch. */
 record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirective line) {
     private static final String USER = "auth.user";
+    private static final String ADDRESS = "[0-9]+(?:\\.[0-9]+){3}|[0-9a-fA-F]*:[0-9a-fA-F.:]+";
+
+    /** A header's name, with 1 for its first value or -1 for its last. */
+    private static final Pattern OCCURRENCE = Pattern.compile("([\\w-]{1,128})(?:,(-?1))?");
+
     private static final Pattern CALL = Pattern.compile("([\\w.-]+)(?:\\(((?:'[^']*'|\"[^\"]*\"|[^)])*+)\\))?(?:,|$)");
     private static final Pattern FORMAT_ITEM = Pattern.compile("%%|%(?:\\{[^}]*})?(?:\\[(.*?)]|([a-zA-Z]+))");
     private static final Pattern REMOVES_PORT =
@@ -25,6 +32,8 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
     /** A {@code regsub} whose replacement is plain text, and that replaces one match. */
     private static final Pattern SUBSTITUTION =
             Pattern.compile("regsub\\((?:\"([^\"]*)\"|'([^']*)'|([^,]*)),[\"']?([^,\"'\\\\]*)[\"']?(?:,(i?))?\\)");
+
+    private static final Pattern FIELD = Pattern.compile("(field|word)\\(([1-9]),['\"]?([./-])['\"]?\\)");
 
     /** The variables of log formats, as sample expressions. */
     private static final Map<String, String> FORMAT_VARIABLES = Map.ofEntries(
@@ -35,6 +44,9 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
             Map.entry("f", "fe_name"),
             Map.entry("b", "be_name"),
             Map.entry("s", "srv_name"),
+            Map.entry("H", "hostname"),
+            Map.entry("sslv", "ssl_fc_protocol"),
+            Map.entry("sslc", "ssl_fc_cipher"),
             Map.entry("HM", "method"),
             Map.entry("HP", "path"),
             Map.entry("HPO", "path"),
@@ -101,8 +113,13 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
                     && !branch.isTcp()
                     && !(sample instanceof FetchedSample.Absent)) {
                 sample = substitute(sample, substitution);
-            } else if (rate.matches() && sample.equals(FetchedSample.part(Subject.CLIENT, ""))) {
-                sample = new StickCounters(file, branch).fetch(rate, Objects.requireNonNullElse(call.group(2), ""));
+            } else if (FIELD.matcher(converter).matches()
+                    && !branch.isTcp()
+                    && !(sample instanceof FetchedSample.Absent)) {
+                sample = field(sample, converter);
+            } else if (rate.matches() && sample.equals(branch.source())) {
+                sample = new StickCounters(file, branch, line)
+                        .fetch(rate, Objects.requireNonNullElse(call.group(2), ""));
             } else {
                 sample = convert(sample, converter);
             }
@@ -133,6 +150,28 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
         String name = text.get().equals(ValueTemplate.variable("authority")) ? SampleMaps.REPLACED_HOST : "replaced";
         return new FetchedSample.Text(
                 file.maps().replaced(name, text.get(), regex.get().regex(), result));
+    }
+
+    /** Evaluates {@code field} or {@code word}, which unlike the former skips empty parts. */
+    private FetchedSample field(FetchedSample sample, String converter) {
+        Matcher call = FIELD.matcher(converter);
+        boolean isHost = sample instanceof FetchedSample.Part part
+                && (part.subject() == Subject.AUTHORITY || part.subject() == Subject.HOST);
+        Optional<ValueTemplate> text = isHost && ((FetchedSample.Part) sample).folded()
+                ? Optional.of(ValueTemplate.variable("host"))
+                : sample.template().flatMap(value -> branch.withoutGroups(value, file.maps()));
+        if (!call.matches()
+                || text.isEmpty()
+                || text.get().isLiteral()
+                || sample instanceof FetchedSample.Approximate) {
+            return unavailable("the converter " + converter);
+        }
+        String form = call.group(1).equals("word")
+                ? "(?s)(?:[%1$s]*(?:[^%1$s]+[%1$s]+){%2$d}([^%1$s]*))?.*"
+                : "(?s)(?:(?:[^%1$s]*[%1$s]){%2$d}([^%1$s]*))?.*";
+        String regex = form.formatted(call.group(3), Integer.parseInt(call.group(2)) - 1);
+        return new FetchedSample.Text(file.maps()
+                .replaced(isHost ? SampleMaps.REPLACED_HOST : "field", text.get(), regex, ValueTemplate.variable("1")));
     }
 
     private FetchedSample lookUp(FetchedSample key, MatchResult map) {
@@ -167,7 +206,7 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
         }
         Matcher rate = StickCounters.FETCH.matcher(name);
         if (rate.matches()) {
-            return new StickCounters(file, branch).fetch(rate, argument);
+            return new StickCounters(file, branch, line).fetch(rate, argument);
         }
         if (partsRead(name, argument).stream().anyMatch(branch::isObscured)) {
             return unavailable(name + " after an edit that is not translated");
@@ -175,7 +214,10 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
         return switch (bare) {
             case "path" -> branch.path();
             case "url", "pathq", "capture.req.uri" -> branch.target(/* asReceived= */ name.startsWith("capture"));
-            case "base" -> branch.isRewritten() ? unavailable("base after a rewrite") : new FetchedSample.Base();
+            case "base" ->
+                branch.hasOriginalHeader("host")
+                        ? new FetchedSample.Base(branch.path())
+                        : unavailable("base after an edit of Host");
             case "query" ->
                 branch.query().equals(RequestBranch.QUERY)
                         ? FetchedSample.part(Subject.VARIABLE, "query")
@@ -185,7 +227,8 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
             case "hdr", "fhdr", "hdr_cnt", "fhdr_cnt" -> header(bare, argument);
             case "url_param", "urlp" -> named(Subject.PARAMETER, name, argument);
             case "cook", "cookie" -> named(Subject.COOKIE, name, argument);
-            case "src" -> branch.variable("src").orElse(FetchedSample.part(Subject.CLIENT, ""));
+            case "src" -> branch.source();
+            case "hdr_ip" -> headerAddress(argument);
             case "capture.req.hdr" -> captured(argument);
             case "date" ->
                 argument.isEmpty()
@@ -217,8 +260,8 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
             case "base" -> List.of("path", "header host");
             case "url_param", "urlp" -> List.of("query");
             case "cook", "cookie" -> List.of("header cookie");
-            case "hdr", "fhdr", "hdr_cnt", "fhdr_cnt", "hdr_val" ->
-                List.of("header " + argument.toLowerCase(Locale.ROOT));
+            case "hdr", "fhdr", "hdr_cnt", "fhdr_cnt", "hdr_val", "hdr_ip" ->
+                List.of("header " + argument.toLowerCase(Locale.ROOT).replaceFirst(",.*", ""));
             default -> List.of();
         };
     }
@@ -252,6 +295,13 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
                         ? unavailable("dst behind the PROXY protocol")
                         : FetchedSample.part(Subject.VARIABLE, "local-address");
             case "dst_port" -> FetchedSample.constant(bind.port());
+            case "hostname" -> FetchedSample.variable("hostname");
+            case "ssl_fc_protocol" ->
+                bind.isTls() ? FetchedSample.part(Subject.VARIABLE, "tls-version") : new FetchedSample.Absent();
+            case "ssl_fc_cipher" -> {
+                line.entry().differs("The ciphers of TLS 1.2 have their IANA names.");
+                yield FetchedSample.variable("tls-cipher");
+            }
             case "fe_name" -> FetchedSample.constant(branch.frontend().name());
             case "be_name" ->
                 FetchedSample.constant(
@@ -261,6 +311,7 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
                         .filter(_ -> branch.hasOutcome())
                         .flatMap(BackendServer::onlyName)
                         .map(FetchedSample::constant)
+                        .or(this::serverName)
                         .orElse(unavailable(name));
             case "str", "int" -> FetchedSample.constant(argument);
             case "bool" -> FetchedSample.constant(argument.matches("true|1"));
@@ -313,6 +364,23 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
         };
     }
 
+    /** Returns the name of the server that has responded, as a map of the addresses of all servers. */
+    private Optional<FetchedSample> serverName() {
+        if (!branch.route().has("pool") || !line.is("http-response")) {
+            return Optional.empty();
+        }
+        var names = new OutputTable(ValueTemplate.variable("endpoint"));
+        for (BackendServer server : BackendServer.of(branch.backend().orElseThrow())) {
+            Optional<String> address =
+                    server.endpoint(branch.bind().port()).filter(text -> text.matches("[1-9][0-9.]+:[0-9]+"));
+            if (address.isEmpty() || !server.line().is("server") || !TextRule.FIELD_VALUE.accepts(server.name())) {
+                return Optional.empty();
+            }
+            names.entry(address.get(), ValueTemplate.literal(server.name()));
+        }
+        return Optional.of(new FetchedSample.Text(file.maps().add("server-name", names)));
+    }
+
     private FetchedSample certificateFetch(String name, String argument) {
         BindCertificates certificates = branch.certificates();
         if (name.matches("ssl_c_used|ssl_fc_has_crt")) {
@@ -341,7 +409,16 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
 
     private FetchedSample header(String fetch, String argument) {
         String name = argument.toLowerCase(Locale.ROOT);
-        if (!name.matches("[\\w-]+")) {
+        Matcher occurrence = OCCURRENCE.matcher(name);
+        if (fetch.equals("hdr")
+                && occurrence.matches()
+                && occurrence.group(2) != null
+                && isOriginal(occurrence.group(1))) {
+            return FetchedSample.part(
+                    Subject.VARIABLE,
+                    SampleMaps.variableOf(item(occurrence, "[^, ](?:[^,]*[^, ])?", ValueTemplate.EMPTY)));
+        }
+        if (!name.matches("[\\w-]{1,128}")) {
             return unavailable(fetch + "(" + argument + ")");
         }
         Optional<FetchedSample> edited = branch.requestHeaders().edited(name);
@@ -366,18 +443,52 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
                         : FetchedSample.part(fetch.equals("hdr") ? Subject.HEADER_ITEM : Subject.HEADER, name));
     }
 
+    private boolean isOriginal(String header) {
+        return !branch.isTcp() && branch.hasOriginalHeader(header);
+    }
+
+    private ValueTemplate item(MatchResult occurrence, String regex, ValueTemplate otherwise) {
+        return file.maps().item(occurrence.group(1), "1".equals(occurrence.group(2)), regex, otherwise);
+    }
+
+    /** Without an occurrence, an ACL tests every address of a list, and Headgate only the last. */
+    private FetchedSample headerAddress(String argument) {
+        Matcher occurrence = OCCURRENCE.matcher(argument.toLowerCase(Locale.ROOT));
+        if (!occurrence.matches() || !isOriginal(occurrence.group(1))) {
+            return unavailable("hdr_ip(" + argument + ")");
+        }
+        var address = FetchedSample.part(
+                Subject.ADDRESS, SampleMaps.variableOf(item(occurrence, ADDRESS, ValueTemplate.EMPTY)));
+        if (occurrence.group(2) != null) {
+            return address;
+        }
+        line.entry().differs("Of several addresses in the header, only the last is read.");
+        return occurrence.group(1).equals("x-forwarded-for")
+                ? approximate(address, "all addresses of a list")
+                : address;
+    }
+
+    /** Returns the value of {@code src} after a {@code set-src} with the address in a header. */
+    Optional<ValueTemplate> sourceFrom(String expression) {
+        Matcher call = Pattern.compile("(?:req\\.)?hdr(?:_ip)?\\((.*)\\)").matcher(expression);
+        Matcher occurrence = OCCURRENCE.matcher(call.matches() ? call.group(1).toLowerCase(Locale.ROOT) : "");
+        return occurrence.matches() && isOriginal(occurrence.group(1))
+                ? branch.source().template().map(previous -> item(occurrence, ADDRESS, previous))
+                : Optional.empty();
+    }
+
     /** Returns the header in a slot of {@code capture request header}, which are numbered in source order. */
     private FetchedSample captured(String slot) {
         return branch.frontend().directives().stream()
                 .filter(each -> each.is("capture request") || each.wordsFrom(1).contains("capture"))
-                .skip(line.number(slot))
+                .skip(slot.matches("[0-9]{1,9}") ? line.number(slot) : Integer.MAX_VALUE)
                 .findFirst()
                 .map(each -> each.is("capture request header")
                         ? each.word(3)
                         : each.is("http-request capture") && each.words().size() == 5
                                 ? each.word(2).replaceFirst("^(?:req\\.)?f?hdr\\((.*)\\)$|.*", "$1")
                                 : "")
-                .filter(header -> header.matches("[\\w-]+"))
+                .filter(header -> header.matches("[\\w-]{1,128}"))
                 .map(header -> FetchedSample.part(Subject.HEADER, header.toLowerCase(Locale.ROOT)))
                 .orElse(unavailable("capture.req.hdr(" + slot + ")"));
     }

@@ -1,6 +1,10 @@
 package io.headgate.importer.haproxy;
 
+import io.headgate.importer.haproxy.AclCondition.AllOf;
+import io.headgate.importer.haproxy.AclCondition.AnyOf;
+import io.headgate.importer.haproxy.AclCondition.Negation;
 import io.headgate.importer.haproxy.AclCondition.Subject;
+import io.headgate.importer.haproxy.AclCondition.Undecidable;
 import io.headgate.importer.haproxy.AclCondition.ValueTest;
 import io.headgate.importer.haproxy.AclPattern.Mode;
 import io.headgate.importer.output.OutputConfig;
@@ -9,6 +13,7 @@ import io.headgate.importer.output.OutputTable;
 import io.headgate.importer.output.ValueTemplate;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,6 +25,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Turns map files, and the long lists of ACLs, into {@code maps}. Confined to one import. */
 final class SampleMaps {
@@ -33,13 +39,24 @@ final class SampleMaps {
     /** The start of the names of the maps that yield the edited {@code Host}, which conditions can test. */
     static final String REPLACED_HOST = "host-replaced";
 
-    private static final Pattern REFERENCE = Pattern.compile("\\$\\{map\\.([\\w-]+)}");
+    private static final int MAX_TESTS_IN_CHOICE = 4;
+
+    /** A use of a map in a template, or in the key of a limit. */
+    private static final Pattern REFERENCE = Pattern.compile("(?:\\$\\{map\\.|map:)([\\w-]+)");
+
     private static final ValueTemplate LISTED = ValueTemplate.literal("1");
+
+    /** The variables that both a condition and the key of a limit can use. */
+    private static final Pattern TESTABLE =
+            Pattern.compile("decoded-path|\\??query|uri|authority|host|client|method|(header|cookie|query)\\..*");
 
     private record Use(FetchedSample key, String converter) {}
 
+    private record Replacement(String name, ValueTemplate text, String regex, ValueTemplate with) {}
+
     private final OutputConfig output;
     private final Set<String> mapsOfClients = new HashSet<>();
+    private final Map<String, Replacement> replacements = new HashMap<>();
     private final Map<Use, FetchedSample> lookups = new HashMap<>();
     private final Map<ValueTest, AclCondition> lists = new HashMap<>();
 
@@ -59,15 +76,26 @@ final class SampleMaps {
     /** Applies a converter that {@link #CONVERTER} has matched. */
     FetchedSample lookUp(FetchedSample key, MatchResult converter, HaproxyFile file, HaproxyDirective line) {
         Optional<List<String>> lines = file.lines(converter.group(2), line);
-        if (lines.isEmpty()) {
+        boolean canBeRead =
+                Objects.requireNonNullElse(converter.group(1), "str").matches("str|beg|ip");
+        if (lines.isEmpty() && !canBeRead) {
             return new FetchedSample.Unavailable(converter.group(2) + " is not on this machine.");
         }
+        if (lines.isEmpty()) {
+            line.entry().differs(converter.group(2) + " is not on this machine, so Headgate reads it when it runs.");
+        }
+        Path absent = lines.isEmpty() ? file.path(converter.group(2), line) : null;
         return lookups.computeIfAbsent(
-                new Use(key, converter.group()), _ -> lookUp(key, converter, entries(lines.get()), line));
+                new Use(key, converter.group()),
+                _ -> lookUp(key, converter, entries(lines.orElse(List.of())), absent, line));
     }
 
     private FetchedSample lookUp(
-            FetchedSample key, MatchResult converter, List<Map.Entry<String, String>> entries, HaproxyDirective line) {
+            FetchedSample key,
+            MatchResult converter,
+            List<Map.Entry<String, String>> entries,
+            @Nullable Path absent,
+            HaproxyDirective line) {
         String method = Objects.requireNonNullElse(converter.group(1), "str");
         boolean isPath = key instanceof FetchedSample.Part part && part.subject() == Subject.PATH;
         boolean isFolded = key instanceof FetchedSample.Part part && part.folded();
@@ -75,7 +103,10 @@ final class SampleMaps {
                 key instanceof FetchedSample.Part part ? FetchedSample.part(part.subject(), part.name()) : key;
         Optional<ValueTemplate> text =
                 isPath ? Optional.of(ValueTemplate.variable("decoded-path")) : unfolded.template();
-        if (text.isEmpty() || text.get().toString().matches(".*\\$\\{(path|[1-9]|request-id)}.*")) {
+        if (text.isEmpty()
+                || text.get()
+                        .toString()
+                        .matches("(?s).*\\$\\{(path|[1-9]|request-id|map\\.(path|seconds|milliseconds)[-0-9]*)}.*")) {
             return SampleExpressions.unavailable(converter.group() + " of this value");
         }
         var table = new OutputTable(text.get())
@@ -87,6 +118,9 @@ final class SampleMaps {
                         });
         if (isFolded) {
             table.ignoreCase();
+        }
+        if (absent != null) {
+            table.file(absent);
         }
         for (Map.Entry<String, String> entry : entries) {
             String name = isPath && !method.equals("reg") ? decoded(entry.getKey()) : entry.getKey();
@@ -103,8 +137,10 @@ final class SampleMaps {
         if (isPath || key instanceof FetchedSample.Target) {
             value = new FetchedSample.Approximate(value, "A map does not see every spelling of a path.");
         }
-        return new FetchedSample.Lookup(
-                key, method, entries.stream().map(Map.Entry::getKey).toList(), !otherwise.isEmpty(), value);
+        return absent != null
+                ? value
+                : new FetchedSample.Lookup(
+                        key, method, entries.stream().map(Map.Entry::getKey).toList(), !otherwise.isEmpty(), value);
     }
 
     private static boolean add(OutputTable table, String method, String key, boolean ignoreCase, ValueTemplate value) {
@@ -132,12 +168,117 @@ final class SampleMaps {
 
     /** Returns a text that is the replacement if an expression matches the whole of another, and else that one. */
     ValueTemplate replaced(String name, ValueTemplate text, String regex, ValueTemplate replacement) {
-        return output.addMap(
-                name,
-                new OutputTable(text)
-                        .pattern(regex, replacement)
-                        .otherwise(text)
-                        .build());
+        ValueTemplate result =
+                add(name, new OutputTable(text).pattern(regex, replacement).otherwise(text));
+        replacements.put(variableOf(result), new Replacement(name, text, regex, replacement));
+        return result;
+    }
+
+    /** Returns a variable that conditions and limits can use for a text. It has the path in its decoded form. */
+    Optional<String> testable(ValueTemplate text) {
+        return decoded(text, /* hasGroups= */ false)
+                .filter(value -> !value.isLiteral())
+                .map(value -> variableOf(value.parts().size() == 1 ? value : copy(value)));
+    }
+
+    /** Returns a map that has the value of a text. */
+    ValueTemplate copy(ValueTemplate text) {
+        return add("text", new OutputTable(text).otherwise(text));
+    }
+
+    private Optional<ValueTemplate> decoded(ValueTemplate text, boolean hasGroups) {
+        Map<String, ValueTemplate> values = new HashMap<>();
+        for (String name : text.variables().toList()) {
+            Replacement map = replacements.get(name);
+            Optional<ValueTemplate> value = map != null
+                    ? decoded(map.text(), /* hasGroups= */ false)
+                            .flatMap(key -> decoded(map.with(), /* hasGroups= */ true)
+                                    .map(with -> replaced(
+                                            key.equals(map.text()) ? map.name() : "decoded-path",
+                                            key,
+                                            map.regex(),
+                                            with)))
+                    : Optional.of(name.equals("path") ? "decoded-path" : name)
+                            .filter(known -> TESTABLE.matcher(known).matches() || (hasGroups && known.matches("[1-9]")))
+                            .map(ValueTemplate::variable);
+            if (value.isEmpty()) {
+                return value;
+            }
+            values.put(name, value.get());
+        }
+        return Optional.of(text.replace(name -> values.getOrDefault(name, ValueTemplate.EMPTY)));
+    }
+
+    /** Returns a text that is one value if a condition holds, and else another. Only simple conditions have one. */
+    Optional<ValueTemplate> choice(String name, AclCondition condition, ValueTemplate then, ValueTemplate otherwise) {
+        Optional<ValueTemplate> result;
+        switch (condition) {
+            case ValueTest test -> result = choice(name, test, then, otherwise);
+            case Negation(var negated) -> result = choice(name, negated, /* then= */ otherwise, /* otherwise= */ then);
+            case AllOf(var parts) -> {
+                result = Optional.of(then);
+                for (AclCondition part : parts.reversed()) {
+                    result = result.flatMap(inner -> choice(name, part, inner, otherwise));
+                }
+            }
+            case AnyOf(var parts) -> {
+                result = Optional.of(otherwise);
+                for (AclCondition part : parts.reversed()) {
+                    result = result.flatMap(inner -> choice(name, part, then, inner));
+                }
+            }
+            case Undecidable _, AclCondition.RateExceeded _ -> result = Optional.empty();
+        }
+        // A chain of maps has a limited length.
+        return result.filter(_ -> condition.leaves().count() <= MAX_TESTS_IN_CHOICE);
+    }
+
+    private Optional<ValueTemplate> choice(String name, ValueTest test, ValueTemplate then, ValueTemplate otherwise) {
+        Subject subject = test.subject();
+        if (subject == Subject.CLIENT || subject == Subject.ADDRESS) {
+            var listed = (ValueTest) lists.computeIfAbsent(test, this::asLookup);
+            return choice(name, listed, then, otherwise);
+        }
+        if ((subject == Subject.HEADER || subject == Subject.HEADER_ITEM)
+                && test.patterns().contains(AclPattern.ANYTHING)) {
+            return Optional.of(unlessEmpty(name, ValueTemplate.variable("header." + test.name()), then, otherwise));
+        }
+        if (!subject.isSingleText() || subject == Subject.HOST || test.readsResponse()) {
+            return Optional.empty();
+        }
+        var table = new OutputTable(
+                subject == Subject.PATH
+                        ? ValueTemplate.variable("decoded-path")
+                        : FetchedSample.part(subject, test.name()).template().orElseThrow());
+        test.patterns()
+                .forEach(pattern -> table.pattern(
+                        pattern.text().isEmpty() && pattern.mode() == Mode.EXACT ? "(?:)" : pattern.regex(".*"), then));
+        return Optional.of(add(name, table.otherwise(otherwise)));
+    }
+
+    /** Returns a text that is one value unless a key is empty, and else another. */
+    ValueTemplate unlessEmpty(String name, ValueTemplate key, ValueTemplate then, ValueTemplate ifEmpty) {
+        return add(name, new OutputTable(key).entry("", ifEmpty).otherwise(then));
+    }
+
+    /** Returns the first or last of the values between a header's commas, or a default unless it matches. */
+    ValueTemplate item(String header, boolean isFirst, String regex, ValueTemplate otherwise) {
+        String whole = isFirst ? " *(" + regex + ") *(?:,.*)?" : "(?:.*,)? *(" + regex + ") *";
+        return add(
+                header,
+                new OutputTable(ValueTemplate.variable("header." + header))
+                        .pattern(whole, ValueTemplate.variable("1"))
+                        .otherwise(otherwise));
+    }
+
+    /** Returns the name of the variable that a text starts with. */
+    static String variableOf(ValueTemplate text) {
+        return text.variables().findFirst().orElseThrow();
+    }
+
+    /** Declares a map, and returns its variable. */
+    ValueTemplate add(String name, OutputTable table) {
+        return declare(name, table.build()).template().orElseThrow();
     }
 
     /** Returns a group of an expression that matches the whole of a variable. */
@@ -151,7 +292,9 @@ final class SampleMaps {
 
     private FetchedSample declare(String name, OutputMap table) {
         String variable = output.addMap(name, table).toString();
-        if (String.valueOf(table.get("key")).contains("${client}")) {
+        String inputs = table.get("key") + " " + table.get("default") + " " + table.get("patterns") + " "
+                + (table.get("entries") instanceof OutputMap entries ? entries.get("") : "");
+        if (inputs.contains("${client}") || readsClient(inputs)) {
             mapsOfClients.add(variable);
         }
         return FetchedSample.part(Subject.VARIABLE, variable.substring(2, variable.length() - 1));
@@ -182,33 +325,33 @@ final class SampleMaps {
     /** Returns conditions in which the long lists of hosts and clients are lookups. */
     List<AclCondition> compact(List<AclCondition> conditions) {
         return conditions.stream()
-                .map(condition -> condition.mapLeaves(leaf ->
-                        leaf instanceof ValueTest test && test.patterns().size() > MAX_INLINE_PATTERNS
-                                ? lists.computeIfAbsent(test, this::asLookup)
-                                : leaf))
+                .map(condition -> condition.mapLeaves(leaf -> leaf instanceof ValueTest test
+                                && (test.patterns().size() > MAX_INLINE_PATTERNS || test.subject() == Subject.ADDRESS)
+                        ? lists.computeIfAbsent(test, this::asLookup)
+                        : leaf))
                 .toList();
     }
 
     private AclCondition asLookup(ValueTest test) {
         boolean ignoreCase = test.patterns().getFirst().ignoreCase();
+        boolean isAddress = test.subject() == Subject.CLIENT || test.subject() == Subject.ADDRESS;
         boolean isUniform =
                 test.patterns().stream().allMatch(each -> each.mode() == Mode.EXACT && each.ignoreCase() == ignoreCase);
         if (!isUniform
-                || (test.subject() != Subject.CLIENT
+                || (!isAddress
                         && test.subject() != Subject.AUTHORITY
                         && !(test.subject() == Subject.HOST && ignoreCase))) {
             return test;
         }
         var table = new OutputTable(
-                FetchedSample.part(test.subject(), "").template().orElseThrow());
-        if (test.subject() == Subject.CLIENT) {
+                FetchedSample.part(test.subject(), test.name()).template().orElseThrow());
+        if (isAddress) {
             table.match(OutputTable.Match.NETWORK);
         } else if (ignoreCase) {
             table.ignoreCase();
         }
         test.patterns().forEach(pattern -> table.entry(pattern.text(), LISTED));
-        var listed =
-                (FetchedSample.Part) declare(test.subject() == Subject.CLIENT ? "clients" : "hosts", table.build());
+        var listed = (FetchedSample.Part) declare(isAddress ? "clients" : "hosts", table.build());
         return AclCondition.test(Subject.VARIABLE, listed.name(), List.of(AclPattern.exactly(LISTED.text())));
     }
 }

@@ -121,7 +121,10 @@ final class SharedSettings {
         if (defaults.has("compress") && route.map("respond").has("body")) {
             route.put("compress", false);
         }
-        if (defaults.has("error-pages") && route.map("respond").get("status") instanceof Long status && status > 500) {
+        if (defaults.has("error-pages")
+                && route.map("respond").get("status") instanceof Long status
+                && status >= 500
+                && !route.has("error-pages")) {
             route.put("error-pages", false);
         }
     }

@@ -19,7 +19,7 @@ record StatisticsPage(HaproxyFile file, HaproxySection section) {
 
     /** Returns the rules for a request for the page. As in HAProxy, {@code allow} also skips {@code stats auth}. */
     List<ProxyRule> rules(HaproxyDirective first) {
-        List<ProxyRule> rules = new ArrayList<>(ProxyRule.ofSets(section, RULE_SET));
+        List<ProxyRule> rules = new ArrayList<>(ProxyRule.withChallengesFirst(ProxyRule.ofSets(section, RULE_SET)));
         section.all("stats auth").stream()
                 .findFirst()
                 .ifPresent(line -> rules.add(new ProxyRule(

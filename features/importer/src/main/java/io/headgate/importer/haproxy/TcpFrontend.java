@@ -1,5 +1,6 @@
 package io.headgate.importer.haproxy;
 
+import io.headgate.configuration.yaml.TextRule;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.source.Ledger;
 import java.time.Duration;
@@ -9,14 +10,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 
 /**
  * Translates a frontend in TCP mode. A {@code tcp} listener chooses a pool by the TLS server name alone, so the rules
  * are run once for each name that they mention, and once for all other connections.
  */
 record TcpFrontend(HaproxyFile file, RuleActions actions, RequestBranch start) {
-    private static final Pattern NAME = Pattern.compile("(\\*\\.)?[\\w-]+(\\.[\\w-]+)*");
 
     /**
      * Completes the listener. If it cannot be a {@code tcp} listener, it stays an HTTP listener, and the result is a
@@ -38,7 +37,7 @@ record TcpFrontend(HaproxyFile file, RuleActions actions, RequestBranch start) {
         }
         ServerNameRules rules = ServerNameRules.of(file, actions, start, backends());
         Set<String> names = rules.names();
-        if (!names.stream().allMatch(NAME.asMatchPredicate())) {
+        if (!names.stream().allMatch(name -> TextRule.HOST.accepts(name.replaceFirst("^\\*\\.", "")))) {
             return closed(header::denied, "A tcp listener matches only whole server names and their subdomains.");
         }
         Optional<TcpAccess.Outcome> otherwise = plan(new FetchedSample.Absent(), rules.forName(""));

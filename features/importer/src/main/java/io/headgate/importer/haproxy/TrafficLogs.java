@@ -30,15 +30,18 @@ final class TrafficLogs {
     private static final Pattern LOGGER_VALUES = Pattern.compile("len|format|sample|profile");
     private static final Pattern NUMERIC = Pattern.compile("[cfs]p|ST|B|U|T[a-kn-z]|TR");
 
-    private static final Map<String, String> VARIABLES = Stream.of(("ci client,cp client-port,fi local-address,fp port,"
-                            + "f listener,ft listener,b pool,s endpoint,si endpoint,ST status,B response-bytes,U request-bytes,"
-                            + "r request-line,HM method,HP path,HPO path,HQ ?query,HU uri,HV protocol,ID request-id,Ts time,"
-                            + "t time-local,tr time-local,T time-local,Tl time-local,trg time-local,trl time-local,"
-                            + "sslv tls-version,sslc tls-cipher")
-                    .split(",", -1))
+    private static final Map<String, String> VARIABLES = Stream.of(
+                    "ci client,cp client-port,fi local-address,fp port,f listener,ft listener,b pool,s endpoint",
+                    "si endpoint,ST status,B response-bytes,U request-bytes,r request-line,HM method,HP path",
+                    "HPO path,HQ ?query,HU uri,HV protocol,ID request-id,Ts time,t time-local,tr time-local",
+                    "H hostname,T time-local,Tl time-local,trg time-local,trl time-local,sslv tls-version",
+                    "sslc tls-cipher")
+            .flatMap(pairs -> Stream.of(pairs.split(",", -1)))
             .map(pair -> pair.split(" ", -1))
             .collect(Collectors.toUnmodifiableMap(pair -> pair[0], pair -> pair[1]));
 
+    private static final Pattern FACILITY =
+            Pattern.compile("kern|user|mail|daemon|auth2?|syslog|lpr|news|uucp|cron2?|ftp|ntp|audit|alert|local[0-7]");
     private static final Map<String, String> FACILITIES =
             Map.of("syslog", "intern", "cron", "clock", "auth2", "authpriv", "cron2", "cron");
 
@@ -55,14 +58,15 @@ final class TrafficLogs {
     }
 
     private static Map<String, String> formats() {
-        String http =
-                "%ci:%cp [%tr] %ft %b/%s %TR/%Tw/%Tc/%Tr/%Ta %ST %B %CC %CS %tsc %ac/%fc/%bc/%sc/%rc %sq/%bq %hr %hs %{+Q}r";
+        String http = "%ci:%cp [%tr] %ft %b/%s %TR/%Tw/%Tc/%Tr/%Ta %ST %B %CC %CS %tsc %ac/%fc/%bc/%sc/%rc %sq/%bq"
+                + " %hr %hs %{+Q}r";
         return Map.of(
                 "HAPROXY_HTTP_LOG_FMT",
                 http,
                 "HAPROXY_HTTPS_LOG_FMT",
                 http
-                        + " %[fc_err]/%[ssl_fc_err]/%[ssl_c_err]/%[ssl_c_ca_err]/%[ssl_fc_is_resumed] %[ssl_fc_sni]/%sslv/%sslc",
+                        + " %[fc_err]/%[ssl_fc_err]/%[ssl_c_err]/%[ssl_c_ca_err]/%[ssl_fc_is_resumed]"
+                        + " %[ssl_fc_sni]/%sslv/%sslc",
                 "HAPROXY_TCP_LOG_FMT",
                 "%ci:%cp [%t] %ft %b/%s %Tw/%Tc/%Tt %B %ts %ac/%fc/%bc/%sc/%rc %sq/%bq");
     }
@@ -137,9 +141,8 @@ final class TrafficLogs {
         String[] parts = BindAddress.hostAndPort(target.replaceFirst("^(udp[46]?|unix|uxdg)@", ""));
         boolean isSocket = parts[0].startsWith("/");
         String facility = levels(logger).stream().findFirst().orElse("");
-        if ((!isSocket && !parts[0].matches("[\\w.-]+|\\[[0-9a-fA-F:.]+]"))
-                || !parts[1].matches("[0-9]*")
-                || !facility.matches("[a-z]+[0-9]?")) {
+        String address = isSocket ? "unix:" + parts[0] : parts[0] + ":" + (parts[1].isEmpty() ? "514" : parts[1]);
+        if (!BackendServer.isUsable(address) || !FACILITY.matcher(facility).matches()) {
             logger.entry().unsupported("Headgate logs to a file, or to syslog over UDP or a Unix datagram socket.");
             return Optional.empty();
         }
@@ -147,11 +150,9 @@ final class TrafficLogs {
                 .or(() -> file.global().use("log-tag"))
                 .map(line -> line.word(1))
                 .orElse("haproxy");
-        OutputMap syslog = OutputMap.of(
-                        "address",
-                        isSocket ? "unix:" + parts[0] : parts[0] + ":" + (parts[1].isEmpty() ? "514" : parts[1]))
+        OutputMap syslog = OutputMap.of("address", address)
                 .put("facility", FACILITIES.getOrDefault(facility, facility))
-                .put("tag", tag.replaceAll("[^\\w-]", "_"));
+                .put("tag", tag.replaceAll("[^\\w-]|^$", "_").replaceFirst("(.{32}).+", "$1"));
         if (file.global().use("log-send-hostname").isEmpty()
                 && !options.value("format").startsWith("rfc")) {
             syslog.put("hostname", false);
@@ -182,7 +183,11 @@ final class TrafficLogs {
                                 ? "HAPROXY_" + line.word(1).replace("log", "").toUpperCase(Locale.ROOT) + "_LOG_FMT"
                                 : "",
                         CONNECTION_FORMAT);
-        OutputMap template = OutputMap.of("template", template(format, line).toString());
+        String printable = format.replaceAll("[\\p{Cc}&&[^\\t]]", " ").stripTrailing();
+        if (!printable.equals(format.stripTrailing())) {
+            line.entry().differs("Spaces take the place of line breaks and other control characters.");
+        }
+        OutputMap template = OutputMap.of("template", template(printable, line).toString());
         return format.startsWith("{") ? template.put("escape", "json") : template;
     }
 

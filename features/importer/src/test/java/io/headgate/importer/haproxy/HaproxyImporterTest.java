@@ -3,18 +3,12 @@ package io.headgate.importer.haproxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.headgate.importer.ImportResult;
-import io.headgate.importer.source.Finding;
-import io.headgate.importer.source.Ledger;
 import io.headgate.importer.source.SourceException;
-import io.headgate.importer.source.SourceFiles;
 import io.headgate.importer.source.SourceLine;
 import io.headgate.importer.source.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -27,46 +21,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests what a comparison with a running HAProxy cannot show: reports, denials, health checks and limits. */
 @Tag("slow")
 final class HaproxyImporterTest {
-    private static final Map<String, String> ENVIRONMENT = Map.of("PORT", "8080", "PAIR", "a b");
 
     @TempDir
     private Path directory = Path.of("");
 
-    /** An import whose output passes {@code check}, with that output on one line. */
-    private record Imported(ImportResult result, String output) {
-        List<String> reported(Verdict verdict) {
-            return result.findings().stream()
-                    .filter(finding -> finding.verdict() == verdict)
-                    .map(Finding::directive)
-                    .toList();
-        }
+    private ImportedProxy translate(String text) throws IOException {
+        return ImportedProxy.of(directory, text);
     }
 
-    private Imported translate(String text) throws IOException {
-        Path file = Files.writeString(directory.resolve("haproxy.cfg"), text);
-        var importer = new HaproxyImporter(ENVIRONMENT);
-        ImportResult result = ImportResult.of(importer, file);
-        assertThat(result.isValid())
-                .as("%s%n%s", result.problems(), result.yaml())
-                .isTrue();
-        assertThat(result.findings()).extracting(Finding::message).doesNotContain(Ledger.OVERLOOKED);
-        return new Imported(
-                result,
-                importer.translate(file, new SourceFiles(), new Ledger())
-                        .document()
-                        .toString());
-    }
-
-    /** Imports an HTTP proxy with these lines, which are separated by semicolons. */
-    private Imported listen(String lines) throws IOException {
-        return translate("listen app\nmode http\nbind :80\n" + lines.replace("; ", "\n") + "\nserver z 10.0.0.9:80\n");
+    private ImportedProxy listen(String lines) throws IOException {
+        return ImportedProxy.listen(directory, lines);
     }
 
     @Test
     void wordsFollowHaproxysQuotingRules() {
         String line =
                 "a\\ b 'c \\\"$PORT' \"d\\\"${PORT}\\$\"x \\.php\\$ $PORT \"${PAIR[*]}\" \"${NONE-e}\" \"\" \\# # f";
-        assertThat(new HaproxyLexer(line, new SourceLine("f", 1), ENVIRONMENT).words())
+        assertThat(new HaproxyLexer(line, new SourceLine("f", 1), ImportedProxy.ENVIRONMENT).words())
                 .containsExactly("a b", "c \\\"$PORT", "d\"8080$x", "\\.php\\$", "$PORT", "a", "b", "e", "", "#");
     }
 
@@ -101,16 +72,17 @@ final class HaproxyImporterTest {
                 "http-request use-service lua.login",
                 "http-request redirect location /login unless { var(sess.user) -m found }",
                 "http-request set-var(txn.bad) src_http_err_rate; http-request deny if { var(txn.bad) gt 3 }",
-                "http-request set-src hdr(x-client); http-request deny unless { src 10.0.0.1 }",
                 "http-request set-path /a%[path]; http-request deny if { path_dir php }",
                 "http-request del-header -user -m end",
                 "http-request del-header x-(a|b) -m reg",
                 "http-request deny if { req.body -m sub Privileged }",
                 "http-request deny if { path_sub /a//b }",
-                "http-request deny unless { dst 10.0.0.0/8 }",
                 "http-request replace-header X-A (.*).a \\1; http-request deny if { hdr(x-a) adm.test }",
-                "stick-table type ip store conn_rate(3s); http-request track-sc0 src; block if { sc0_conn_rate gt 9 }",
-                "reqidel ^X-.*",
+                "stick-table type ip store gpc0; http-request track-sc0 src; http-request deny if { sc0_get_gpc0 gt 0 }",
+                "http-request set-src url_param(ip); http-request deny unless { src 10.0.0.1 }",
+                "http-request deny if { hdr_ip(x-forwarded-for) 10.0.0.1 }",
+                "http-request set-path /%[hdr(a)]; http-request deny if { path /admin }",
+                "reqidel ^X-.*-User:",
                 "http-request replace-value Cookie admin=1 admin=0",
                 "http-request set-header X-A %[ssl_fc_cipher]; http-request deny if { hdr(x-a) guest }",
                 "http-request add-header X-A b if { req.body c }; http-request deny if { hdr(x-a) b }",
@@ -126,7 +98,7 @@ final class HaproxyImporterTest {
                 "reqideny ^GET\\ /admin"
             })
     void aRestrictionThatCannotBeTranslatedDeniesEverything(String lines) throws IOException {
-        Imported imported = listen(lines);
+        ImportedProxy imported = listen(lines);
 
         assertThat(imported.result().isSuccess()).isFalse();
         assertThat(imported.output()).contains("respond: { status: 403 }").doesNotContain("pool: ");
@@ -144,7 +116,7 @@ final class HaproxyImporterTest {
             """)
     void onlyARuleThatValidCredentialsAlwaysPassBecomesAnAuthenticator(String rules, boolean isTranslated)
             throws IOException {
-        Imported imported = translate("""
+        ImportedProxy imported = translate("""
             userlist a
               user ann insecure-password swordfish groups admins
             userlist b
@@ -181,7 +153,7 @@ final class HaproxyImporterTest {
 
     @Test
     void aTcpListenerDoesNotRelayToABackendThatAuthenticates() throws IOException {
-        Imported imported = translate("""
+        ImportedProxy imported = translate("""
             userlist people
             frontend mixed
               bind :80
@@ -202,7 +174,8 @@ final class HaproxyImporterTest {
 
     @Test
     void onlyTheRequestsThatARestrictionMayAffectAreDenied() throws IOException {
-        Imported imported = listen("http-request auth if { path_beg /admin } !{ src 10.0.0.0/8 } !{ http_auth(u) }");
+        ImportedProxy imported =
+                listen("http-request auth if { path_beg /admin } !{ src 10.0.0.0/8 } !{ http_auth(u) }");
 
         assertThat(imported.reported(Verdict.DENIED)).hasSize(1);
         assertThat(imported.output())
@@ -221,7 +194,7 @@ final class HaproxyImporterTest {
             bind :443 ssl crt a.pem; block if { ssl_fc_sni adm.test }  | listeners: [app-443]
             """)
     void anInexactRestrictionDeniesWhatItMayAffect(String lines, String denied) throws IOException {
-        Imported imported = listen(lines);
+        ImportedProxy imported = listen(lines);
 
         assertThat(imported.result().isSuccess()).isFalse();
         assertThat(imported.output())
@@ -237,8 +210,8 @@ final class HaproxyImporterTest {
             server b b:80; redirect location /login      | false
             """)
     void aBackendIsChosenByAnApproximationOnlyIfNoneRestricts(String backend, boolean succeeds) throws IOException {
-        Imported imported = listen("server a a:80; use_backend b if { rand(10) gt 8 }; backend b; mode http; " + backend
-                + "; backend unused");
+        ImportedProxy imported = listen("server a a:80; use_backend b if { rand(10) gt 8 }; backend b; mode http; "
+                + backend + "; backend unused");
 
         assertThat(imported.result().isSuccess()).isEqualTo(succeeds);
         assertThat(imported.output().contains("pool: app")).isEqualTo(succeeds);
@@ -246,7 +219,7 @@ final class HaproxyImporterTest {
 
     @Test
     void useServerReachesAServerWithoutWeight() throws IOException {
-        Imported imported = listen("use-server adm if { path_beg /admin }; server adm adm:80 weight 0");
+        ImportedProxy imported = listen("use-server adm if { path_beg /admin }; server adm adm:80 weight 0");
 
         assertThat(imported.output())
                 .containsSubsequence("app-adm: {", "[\"adm:80\"", "{ address: \"adm:80\", drain: true }");
@@ -263,7 +236,7 @@ final class HaproxyImporterTest {
                 "tcp-request content lua.inspect"
             })
     void aTcpListenerWithARestrictionClosesAllConnections(String rule) throws IOException {
-        Imported imported = translate("listen db\nbind :5432\n" + rule + "\nserver a 10.0.0.1:5432");
+        ImportedProxy imported = translate("listen db\nbind :5432\n" + rule + "\nserver a 10.0.0.1:5432");
 
         assertThat(imported.result().isSuccess()).isFalse();
         assertThat(imported.output()).contains("drop: true").doesNotContain("protocol: tcp");
@@ -271,7 +244,7 @@ final class HaproxyImporterTest {
 
     @Test
     void proxyHeadersAreNotTrustedOnAGuessIfRulesTestTheClient() throws IOException {
-        Imported imported = listen("bind :81 accept-proxy; http-request deny unless { src 10.0.0.1 }");
+        ImportedProxy imported = listen("bind :81 accept-proxy; http-request deny unless { src 10.0.0.1 }");
 
         assertThat(imported.reported(Verdict.DENIED)).containsExactly("bind :81 accept-proxy");
         assertThat(imported.output()).contains("trusted-proxies: [\"127.0.0.0/8\", \"::1/128\"]");
@@ -286,7 +259,7 @@ final class HaproxyImporterTest {
 
     @Test
     void aHeaderThatCannotBeSetIsNotTakenFromTheClient() throws IOException {
-        Imported imported = listen("http-request set-header X-User %[http_auth_user]");
+        ImportedProxy imported = listen("http-request set-header X-User %[http_auth_user]");
 
         assertThat(imported.reported(Verdict.UNSUPPORTED)).hasSize(1);
         assertThat(imported.output()).contains("request: { remove: [x-user] }");
@@ -294,7 +267,7 @@ final class HaproxyImporterTest {
 
     @Test
     void rulesThatCombineToTooManyRoutesAreReported() throws IOException {
-        Imported imported = listen(IntStream.range(0, 40)
+        ImportedProxy imported = listen(IntStream.range(0, 40)
                 .mapToObj(i -> "http-request set-query q%d if { hdr(h%1$d) -m found }".formatted(i))
                 .collect(Collectors.joining("; ")));
 
@@ -303,7 +276,7 @@ final class HaproxyImporterTest {
 
     @Test
     void conditionalHeadersBecomeRulesOfOneRoute() throws IOException {
-        Imported imported = listen(IntStream.range(0, 40)
+        ImportedProxy imported = listen(IntStream.range(0, 40)
                 .mapToObj(i -> "http-request set-header X-%d a if { hdr(h%1$d) -m found }".formatted(i))
                 .collect(Collectors.joining("; ")));
 
@@ -315,9 +288,10 @@ final class HaproxyImporterTest {
 
     @Test
     void aRateOfAStickTableBecomesALimit() throws IOException {
-        Imported imported = listen(
-                "stick-table type ip size 1m store http_req_rate(10s); http-request track-sc0 src;"
-                        + " http-request deny deny_status 429 if { sc_http_req_rate(0) gt 20 } { path_beg /a } !{ src 10.0.0.1 }");
+        ImportedProxy imported =
+                listen("stick-table type ip size 1m store http_req_rate(10s); http-request track-sc0 src;"
+                        + " http-request deny deny_status 429 if { sc_http_req_rate(0) gt 20 } { path_beg /a }"
+                        + " !{ src 10.0.0.1 }");
 
         assertThat(imported.result().isSuccess()).isTrue();
         assertThat(imported.output())
@@ -327,8 +301,9 @@ final class HaproxyImporterTest {
 
     @Test
     void theHostHasTheEditsThatAllRoutesShare() throws IOException {
-        Imported imported = listen(
-                "http-response set-header X-A b; http-request deny if METH_PUT; use-server a if METH_POST; use-server b if METH_HEAD; server a a:80; server b b:80");
+        ImportedProxy imported =
+                listen("http-response set-header X-A b; http-request deny if METH_PUT; use-server a if METH_POST;"
+                        + " use-server b if METH_HEAD; server a a:80; server b b:80");
 
         assertThat(imported.output())
                 .containsOnlyOnce("x-a: b")
@@ -351,7 +326,7 @@ final class HaproxyImporterTest {
                         .mapToObj(i -> "h" + i + ".test b" + i % 2)
                         .toList());
 
-        Imported imported = listen(
+        ImportedProxy imported = listen(
                 "use_backend %[req.hdr(host),lower,map(/etc/absent/hosts.map)]; backend b0; server a a:80; backend b1");
 
         assertThat(imported.output())
@@ -370,7 +345,7 @@ final class HaproxyImporterTest {
     stats scope other                                           | { starts-with: /s } }, respond: { status: 403 }
     """)
     void theStatisticsPageKeepsItsAccessRules(String lines, String expected) throws IOException {
-        Imported imported = listen("stats uri /s; " + lines);
+        ImportedProxy imported = listen("stats uri /s; " + lines);
 
         assertThat(imported.output()).contains(expected, "pool: app");
         assertThat(imported.reported(Verdict.UNSUPPORTED)).isEmpty();
@@ -381,7 +356,7 @@ final class HaproxyImporterTest {
     tcp-request connection reject unless { src 10.0.0.0/8 }  | access: { allow: ["10.0.0.0/8"] }
     tcp-request content reject if { src 10.0.0.1 }           | access: { deny: ["10.0.0.1/32"] }
     tcp-request content reject if { src ::/8 } !{ src ::1 }  | deny: ["::/8"], allow: ["::1/128", all]
-    bind :1 ssl crt /a.pem alpn h2                           | tcp, certificates: [{ cert: /a.pem }], tls: { alpn: [h2] }
+    bind :1 ssl crt /a.pem alpn h2                           | certificates: [{ cert: /a.pem }], tls: { alpn: [h2] }
     bind :1 ssl crt /a.pem; use-server a if { ssl_fc_sni b } | sni: { b: db-a }
     default-server ssl verify none                           | tls: { verify: false }
     option pgsql-check user ann                              | tcp: postgresql, user: ann
@@ -393,7 +368,7 @@ final class HaproxyImporterTest {
     server-template s 3 _pg._tcp.db.test                     | { srv: _pg._tcp.db.test }
     """)
     void settingsOfTcpProxiesAreTranslated(String lines, String expected) throws IOException {
-        Imported imported =
+        ImportedProxy imported =
                 translate("listen db\nbind :5432\n" + lines.replace("; ", "\n") + "\nserver a 10.0.0.1:5432 check");
 
         assertThat(imported.output()).contains(expected).doesNotContain("drop: true");
@@ -402,7 +377,7 @@ final class HaproxyImporterTest {
 
     @Test
     void aFrontendMayHaveItsAddressInItsHeaderAndItsCertificateInAStore() throws IOException {
-        Imported imported = translate("""
+        ImportedProxy imported = translate("""
     crt-store web
         crt-base /certs
         load crt a.crt key /keys/a.key alias a
@@ -433,7 +408,7 @@ final class HaproxyImporterTest {
 
     @Test
     void rulesThatExcludeEachOtherDoNotMultiply() throws IOException {
-        Imported imported = listen(IntStream.range(0, 40)
+        ImportedProxy imported = listen(IntStream.range(0, 40)
                 .mapToObj(i -> "http-request set-query site=%d if { hdr(host) -i s%1$d.test }".formatted(i))
                 .collect(Collectors.joining("; ")));
 
@@ -442,7 +417,7 @@ final class HaproxyImporterTest {
 
     @Test
     void eachServerNameGetsTheFirstRuleThatMatchesIt() throws IOException {
-        Imported imported = translate("""
+        ImportedProxy imported = translate("""
             frontend tls
               bind :443
               use_backend a if { req.ssl_sni -i A.example.com }
@@ -460,7 +435,7 @@ final class HaproxyImporterTest {
 
     @Test
     void aFastCgiApplicationOnAnotherMachineGetsScriptsUncheckedAndNoCredentials() throws IOException {
-        Imported imported = translate("""
+        ImportedProxy imported = translate("""
             listen app
               mode http
               bind :80
@@ -476,14 +451,14 @@ final class HaproxyImporterTest {
 
     @Test
     void aFastCgiServerWithoutAnApplicationIsDenied() throws IOException {
-        Imported imported = translate("listen app\nmode http\nbind :80\nserver a php:9000 proto fcgi");
+        ImportedProxy imported = translate("listen app\nmode http\nbind :80\nserver a php:9000 proto fcgi");
 
         assertThat(imported.reported(Verdict.DENIED)).containsExactly("listen app");
     }
 
     @Test
     void credentialsStayOutOfTheOutput() throws IOException {
-        Imported imported = translate("""
+        ImportedProxy imported = translate("""
             userlist people
               user ann insecure-password swordfish
             listen app
@@ -561,7 +536,7 @@ final class HaproxyImporterTest {
             bind :::80 v4v6                                      | listeners: { app-80: { bind: ":80" } }
             """)
     void settingsAreTranslated(String lines, String expected) throws IOException {
-        Imported imported = listen(lines);
+        ImportedProxy imported = listen(lines);
 
         assertThat(imported.output()).contains(expected, "panic: 0%, when-all-down: refuse");
         assertThat(imported.reported(Verdict.UNSUPPORTED)).isEmpty();
@@ -571,14 +546,14 @@ final class HaproxyImporterTest {
     @ValueSource(
             strings = {
                 "errorfile 400 /custom.http",
-                "balance url_param id",
+                "errorloc 408 /late",
+                "rspirep ^Server:\\ a X-Server:\\ a",
                 "server a a:80 agent-check",
                 "bind quic4@:443 ssl crt site.pem",
                 "http-request cache-use pages",
                 "http-request set-method POST",
                 "http-response set-header X-A b if { res.body c }",
                 "use_backend app if { nbsrv(app) lt 1 }",
-                "errorfile 503 /missing.http",
                 "redirect location /a\\r\\n\\r\\nbody if METH_PUT",
                 "redirect location /a set-cookie a=\\x01 if METH_PUT",
                 "http-request return hdr X-A \\x01 if METH_PUT",
@@ -588,7 +563,7 @@ final class HaproxyImporterTest {
                 "no-such-keyword"
             })
     void whatHeadgateLacksIsReported(String line) throws IOException {
-        Imported imported = listen(line);
+        ImportedProxy imported = listen(line);
 
         assertThat(imported.reported(Verdict.UNSUPPORTED)).containsExactly(line);
         assertThat(imported.result().isSuccess()).isTrue();

@@ -1,0 +1,124 @@
+package io.headgate.importer.haproxy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests files that are absent or odd, addresses that overlap, and older spellings of rules. */
+@Tag("slow")
+final class DeployedFormsTest {
+    @TempDir
+    private Path directory = Path.of("");
+
+    private String imported(String lines) throws IOException {
+        return ImportedProxy.listen(directory, lines).complete();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+    errorfile 503 /absent/down.http                     | error-pages: [{ status: 503, file: /absent/down.html }]
+    errorfile 403 /absent/no; http-request deny if METH_PUT | error-pages: [{ status: 403, file: /absent/no.body }]
+    http-request return file /absent/a.txt if METH_PUT  | file: /absent/a.txt, as: 200
+    errorfile 503 /dev/null                             | pool: app
+    http-request return status 204 string a if METH_PUT | respond: { status: 204 }
+    bind :443 ssl crt /absent/certs/                    | protocol: https
+    use_backend %[hdr(host),lower,map(/absent/h.map)]   | pool: app
+    http-request set-header A %[src,map_ip(/absent/n.map)] | match: network, file: /absent/n.map
+    option httpchk OPTIONS *; default-server check      | http: /, method: OPTIONS
+    option httpchk get http://a.test/\u00e4; default-server check | host: a.test, http: /%C3%A4, method: GET
+    option httpchk HEAD /; http-check expect min-recv 1 string up; default-server check | method: GET
+    option httpchk; http-check expect status 200,404; http-check disable-on-404; default-server check | status: "200"
+    server a a:80 track b/a; backend b; option httpchk /up; server a a:81 check | health-port: 81
+    cookie "a b" insert dynamic maxlife 3600            | persistence: { cookie: endpoint, ttl: 1h }
+    rate-limit sessions 10                              | rate: 10/s, key: all
+    option http-restrict-req-hdr-names delete           | header-underscores: drop
+    balance                                             | read: per-try
+    http-request deny if { method get }                 | template: "${method}", regex: get
+    http-request deny unless { dst 10.0.0.0/8 }         | key: "${local-address}", match: network
+    http-request redirect location /a keep-query if METH_PUT | "/a${?query}"
+    reqirep ^Host:.* Host:\\ a.test                     | rewrite: { host: a.test }
+    rspirep ^Location:\\ http://(.*) Location:\\ https://\\1 | with: { template: "https://${1}" }
+    rspirep ^(Set-Cookie:.*) \\1;Secure                 | secure: true
+    http-request set-header A %H/%[ssl_fc_protocol]    | a: { template: "${hostname}/" }
+    http-response set-header A %s; server a 10.0.0.1:80 | entries: { "10.0.0.1:80": a, "10.0.0.9:80": z }
+    reqidel ^X-Debug.*                                  | remove-prefixes: [x-debug]
+    rspadd A:\\ b; redirect location /a                 | location: /a
+    """)
+    void formsAreTranslated(String lines, String expected) throws IOException {
+        assertThat(imported(lines).replace("\"", "")).contains(expected.replace("\"", ""));
+    }
+
+    @Test
+    void aPageIsFoundInASubdirectoryOfAnotherName() throws IOException {
+        Files.writeString(
+                Files.createDirectory(directory.resolve("pages")).resolve("down.http"), "HTTP/1.0 503 X\n\nsoon");
+
+        assertThat(imported("errorfile 503 /absent/errors/down.http")).contains("body: soon");
+    }
+
+    @Test
+    void aLargeOrBinaryPageStaysInAFile() throws IOException {
+        Files.writeString(
+                directory.resolve("large.http"), "HTTP/1.0 200 OK\nContent-Type: a/b\n\n" + "x".repeat(70_000));
+        Files.write(directory.resolve("icon"), new byte[] {0, 1});
+
+        assertThat(imported("errorfile 503 large.http; http-request return file icon if METH_PUT"))
+                .containsPattern("status: 503, file: \\S*large.html\"?, content-type: \"?a/b\"?, as: 200")
+                .contains(directory.resolve("icon").toString());
+    }
+
+    @Test
+    void aMissingMapSelectsABackendByItsResult() throws IOException {
+        assertThat(imported("use_backend %[hdr(host),map(/absent/h.map)]; server a a:80; backend b"))
+                .contains("file: /absent/h.map", "text: { template: \"${map.h}\", regex: b } }, pool: b");
+    }
+
+    @Test
+    void aFrontendOnOneAddressSharesTheListenerOnAll() throws IOException {
+        assertThat(imported("server a a:80; listen inner; mode http; bind 10.0.0.1:80"))
+                .containsOnlyOnce("bind: ")
+                .containsSubsequence("${local-address}", "10\\.0\\.0\\.1", "pool: inner", "pool: app");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"80, true", "443, false"})
+    void aFrontendWithoutAModeParsesHttpIfItsRulesNeedIt(int port, boolean parses) throws IOException {
+        ImportedProxy imported = ImportedProxy.of(directory, """
+            defaults
+            listen app
+              bind :%d
+              use_backend b if { hdr(host) b.test }
+              server a a:80
+            backend b
+              server b b:80
+            """.formatted(port));
+
+        assertThat(imported.result().isSuccess()).isEqualTo(parses);
+        assertThat(imported.output().contains("pool: b")).isEqualTo(parses);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"':443', true", "'127.0.0.1:443', false"})
+    void onlyDirectClientsReachARestrictedBackendByTheirHostHeader(String bind, boolean isTranslated)
+            throws IOException {
+        ImportedProxy imported = ImportedProxy.listen(
+                directory,
+                "bind " + bind + " ssl crt a.pem;"
+                        + " use_backend b if { ssl_fc_sni b.test }; backend b; mode http; http-request deny if METH_PUT");
+
+        assertThat(imported.result().isSuccess()).isEqualTo(isTranslated);
+    }
+
+    @Test
+    void anExemptionBeforeAChallengeBecomesAnAuthenticator() throws IOException {
+        assertThat(imported("server a a:80; http-request allow if { http_auth(u) }; http-request auth; userlist u"))
+                .contains("auth: u");
+    }
+}
