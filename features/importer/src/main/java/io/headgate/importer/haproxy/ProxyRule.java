@@ -79,7 +79,7 @@ record ProxyRule(
         return rules;
     }
 
-    /** Rewrites {@code allow if A} before a plain {@code auth} as {@code auth unless A} before a plain {@code allow}. */
+    /** Turns {@code allow if A} and then {@code auth} into {@code auth unless A} and then {@code allow}. */
     static List<ProxyRule> withChallengesFirst(List<ProxyRule> rules) {
         List<ProxyRule> result = new ArrayList<>(rules);
         for (int i = 0; i + 1 < rules.size(); i++) {

@@ -28,7 +28,7 @@ final class RoutePlanner {
     /** Bounds the recursion. */
     private static final int MAX_CONDITIONS_PER_ROUTE = 64;
 
-    /** With fewer rules left, routes of their own for the requests that a limit counts are easier to read than a map. */
+    /** With fewer rules left, separate routes for the requests that a limit counts read better than a map. */
     private static final int MIN_RULES_FOR_MAP = 4;
 
     private record Fork(AclCondition condition, List<PlannedRoute> routes) {}

@@ -111,7 +111,7 @@ final class DeployedFormsTest {
         ImportedProxy imported = ImportedProxy.listen(
                 directory,
                 "bind " + bind + " ssl crt a.pem;"
-                        + " use_backend b if { ssl_fc_sni b.test }; backend b; mode http; http-request deny if METH_PUT");
+                        + " use_backend b if { ssl_fc_sni b.test }; backend b; mode http; block if METH_PUT");
 
         assertThat(imported.result().isSuccess()).isEqualTo(isTranslated);
     }

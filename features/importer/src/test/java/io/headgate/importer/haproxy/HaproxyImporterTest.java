@@ -78,7 +78,7 @@ final class HaproxyImporterTest {
                 "http-request deny if { req.body -m sub Privileged }",
                 "http-request deny if { path_sub /a//b }",
                 "http-request replace-header X-A (.*).a \\1; http-request deny if { hdr(x-a) adm.test }",
-                "stick-table type ip store gpc0; http-request track-sc0 src; http-request deny if { sc0_get_gpc0 gt 0 }",
+                "stick-table store gpc0; http-request track-sc0 src; http-request deny if { sc0_get_gpc0 gt 0 }",
                 "http-request set-src url_param(ip); http-request deny unless { src 10.0.0.1 }",
                 "http-request deny if { hdr_ip(x-forwarded-for) 10.0.0.1 }",
                 "http-request set-path /%[hdr(a)]; http-request deny if { path /admin }",

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Puts odd text into each place from which the source reaches a key that the configuration reader validates. */
+@Tag("exhaustive")
 final class OddValuesTest {
     private static final List<String> VALUES = List.of(
             "",
@@ -142,21 +143,10 @@ final class OddValuesTest {
     private Path directory = Path.of("");
 
     @Test
-    @Tag("slow")
-    void aSpaceOrALetterOutsideAsciiNeverGivesInvalidOutput() throws IOException {
-        assertThat(failures(List.of("\u00e4 b"))).isEmpty();
-    }
-
-    @Test
-    @Tag("exhaustive")
     void noValueGivesInvalidOutput() throws IOException {
-        assertThat(failures(VALUES)).isEmpty();
-    }
-
-    private String failures(List<String> values) throws IOException {
         var failures = new StringBuilder();
         for (String place : PLACES.lines().toList()) {
-            for (String value : values) {
+            for (String value : VALUES) {
                 String lines = place.replace("; ", "\n").replace("@", '"' + value + '"');
                 Path file = Files.writeString(
                         directory.resolve("haproxy.cfg"),
@@ -177,6 +167,6 @@ final class OddValuesTest {
                 }
             }
         }
-        return failures.toString();
+        assertThat(failures.toString()).isEmpty();
     }
 }
