@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads one upstream pool from the configuration. */
 final class PoolReader {
+    private static final int MYSQL_PORT = 3306;
 
     private enum Policy implements ConfigKeyword {
         ROUND_ROBIN("round-robin"),
@@ -130,6 +131,14 @@ final class PoolReader {
                         .anyMatch(endpoint -> endpoint.address().isSocket());
     }
 
+    private static boolean abandonsMysqlHandshake(@Nullable HealthCheckConfig health, EndpointConfig endpoint) {
+        if (!(health instanceof HealthCheckConfig.Tcp tcp) || tcp.script() != null) {
+            return false;
+        }
+        Integer port = endpoint.healthPort() == null ? tcp.target().port() : endpoint.healthPort();
+        return (port == null ? endpoint.address().port() : port) == MYSQL_PORT;
+    }
+
     private @Nullable PoolConfig pool(YamlSection section, Named entry) {
         var policy = policy(section);
         var persistence = section.read("persistence", value -> value.object(PersistenceReader::persistence));
@@ -177,6 +186,12 @@ final class PoolReader {
         refuseMisfits(section, entry.name(), protocol, policy, persistence);
         if (servers != null) {
             refuseUnforwardable(entry, servers);
+            if (servers.stream().anyMatch(endpoint -> abandonsMysqlHandshake(health, endpoint))) {
+                section.warn(
+                        "health",
+                        "MySQL blocks an address that keeps connecting without a handshake."
+                                + " If this port is MySQL's or MariaDB's, use tcp: mysql.");
+            }
             for (EndpointConfig endpoint : servers) {
                 String conflict = endpoint.address().isSocket()
                         ? socketConflict(entry.name(), endpoint, health)
