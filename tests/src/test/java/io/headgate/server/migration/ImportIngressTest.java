@@ -68,15 +68,24 @@ final class ImportIngressTest {
     }
 
     @Test
-    void strictFailsOnTheDifferencesThatAllIngressesHave() throws IOException {
-        String file = write("a.yaml", ingress("docs", "nginx", NGINX + "proxy-body-size", "8m"));
+    void strictFailsUnlessOnlyTheDeliberateDifferencesRemain() throws IOException {
+        String same = write("a.yaml", ingress("docs", "nginx", NGINX + "proxy-body-size", "8m"));
+        String differing = write("b.yaml", ingress("docs", "nginx", NGINX + "proxy-buffer-size", "8k"));
+        String settings = write("c.yaml", "{apiVersion: v1, kind: ConfigMap, metadata: {name: n}}");
 
-        Run lenient = headgate("import", "ingress", file, "--nginx-compatible");
-        Run strict = headgate("import", "ingress", file, "--nginx-compatible", "--strict");
+        Run exact = strictImport(same, settings, "--nginx-config-map=default/n");
+        assertThat(exact.exitCode()).as(exact.out()).isZero();
+        assertThat(exact.out()).contains("All Ingresses: differs: ", "1 translated");
+        assertThat(strictImport(differing, settings, "--nginx-config-map=default/n")
+                        .exitCode())
+                .isEqualTo(1);
+        assertThat(strictImport(same, settings).exitCode()).isEqualTo(1);
+    }
 
-        assertThat(lenient.exitCode()).isZero();
-        assertThat(strict.exitCode()).isEqualTo(1);
-        assertThat(strict.out()).isEqualTo(lenient.out()).contains("All Ingresses: differs: ", "1 translated");
+    private Run strictImport(String... arguments) {
+        return headgate(
+                Stream.concat(Stream.of("import", "ingress", "--strict", "--nginx-compatible"), Stream.of(arguments))
+                        .toArray(String[]::new));
     }
 
     @Test

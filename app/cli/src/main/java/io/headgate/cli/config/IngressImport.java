@@ -284,9 +284,7 @@ final class IngressImport {
             out.println("Headgate would not serve the denied Ingresses. Change them before you switch to it.");
         }
         out.flush();
-        boolean differs = count.apply(Verdict.TRANSLATED) < total
-                || !review.common().isEmpty()
-                || !review.settings().isEmpty();
+        boolean differs = count.apply(Verdict.TRANSLATED) < total || review.hasControllerFindings();
         return hasDenied || (isStrict && differs) ? CommandLine.ExitCode.SOFTWARE : CommandLine.ExitCode.OK;
     }
 

@@ -113,6 +113,11 @@ public record IngressReview(
                 List.copyOf(byClass.keySet()));
     }
 
+    /** Returns whether there is a finding about the options or the ConfigMap, which the user can resolve. */
+    public boolean hasControllerFindings() {
+        return !settings.isEmpty() || !NginxDifferences.DELIBERATE.containsAll(common);
+    }
+
     private static String className(ClusterObject ingress) {
         return ingress.spec()
                 .path("ingressClassName")

@@ -23,6 +23,12 @@ import tools.jackson.databind.JsonNode;
  * Ingresses of one class.
  */
 final class NginxDifferences {
+    /** The differences that no option removes. */
+    static final List<String> DELIBERATE = List.of(
+            "Backends get a new X-Request-Id unless a --trusted-proxy sends one, no X-Forwarded-* headers of other"
+                    + " clients, and also the headers with underscores.",
+            "The redirect to HTTPS keeps a trailing slash.");
+
     private static final String PREFIX = "nginx.ingress.kubernetes.io/";
     private static final String OPTION = " Use --nginx-compatible.";
 
@@ -93,10 +99,7 @@ final class NginxDifferences {
 
     /** Returns the differences that every Ingress has. */
     static List<String> ofAll(IngressReview.Options options, NginxDefaults defaults) {
-        List<String> lines = new ArrayList<>(List.of(
-                "Backends get a new X-Request-Id unless a --trusted-proxy sends one, no X-Forwarded-* headers of other"
-                        + " clients, and also the headers with underscores.",
-                "The redirect to HTTPS keeps a trailing slash."));
+        List<String> lines = new ArrayList<>(DELIBERATE);
         if (!options.isNginxCompatible()) {
             lines.add("proxy-read-timeout does not limit the pauses in a response." + OPTION);
             lines.add("Request bodies are streamed unless proxy-request-buffering is on." + OPTION);
