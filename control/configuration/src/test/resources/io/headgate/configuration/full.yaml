@@ -252,7 +252,7 @@ hosts:
       - match: { path: /downloads }
         internal: true
         compress: off
-        files: { root: www, path: { template: "${rest}" }, hidden: true, symlinks: [www], listing: json }
+        files: { root: www, path: { template: "${rest}" }, hidden: true, hide: [old], symlinks: [www], listing: json }
       - match: { path: /stats }
         access: { allow: ["10.0.0.0/8"] }
         stats: html

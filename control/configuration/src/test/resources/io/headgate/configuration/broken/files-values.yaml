@@ -6,7 +6,7 @@ hosts:
       - { match: { path: /a }, files: { index: [../index.html, ".."] } }
       - { match: { path: /b }, files: { root: /absent/www, path: /a, try: [/b] } }
       - { match: { path: /c }, files: { root: /absent/www, try: [], fallback: 99 } }
-      - { match: { path: /d }, files: { root: /absent/www, precompressed: [gz], charset: "utf 8" } }
+      - { match: { path: /d }, files: { root: /absent/www, precompressed: [gz], charset: "utf 8", hide: [a/b] } }
       - { match: { path: /e }, files: { root: /absent/www, types: { .wasm: application/wasm, md: markdown } } }
       - { match: { path: /f }, files: [/absent/www] }
 #> 6:39 hosts.*.routes[0].files.root: required key is missing

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param path below the root, decoded, with a final slash
  */
-record DirectoryListing(FileRoot root, String path, ListingFormat format, boolean showsHidden) {
+record DirectoryListing(FileRoot root, String path, ListingFormat format, HiddenNames hidden) {
     /** The memory for an entry apart from its name, both as objects and as a line of text. */
     private static final int ENTRY_BYTES = 100;
 
@@ -77,7 +77,7 @@ record DirectoryListing(FileRoot root, String path, ListingFormat format, boolea
     }
 
     private @Nullable Entry entry(FileRoot.Resolved release, String name) throws IOException {
-        if (name.indexOf('\\') >= 0 || (!showsHidden && FilePaths.isHidden(path + name))) {
+        if (name.indexOf('\\') >= 0 || hidden.contains(path + name)) {
             return null;
         }
         try (Target target = release.findOptional(path + name)) {

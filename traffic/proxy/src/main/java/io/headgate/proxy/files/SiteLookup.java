@@ -84,7 +84,8 @@ record SiteLookup(StaticSite site, List<String> paths, boolean endsInSlash, List
 
     private boolean hasIndex(FileRoot.Resolved directory, String path) throws IOException {
         for (String index : site.index()) {
-            if (directory.isRegularFile(path + FilePaths.ofText(index))) {
+            String file = path + FilePaths.ofText(index);
+            if (!site.hidden().matchesPattern(file) && directory.isRegularFile(file)) {
                 return true;
             }
         }
@@ -95,6 +96,9 @@ record SiteLookup(StaticSite site, List<String> paths, boolean endsInSlash, List
             throws IOException {
         for (String index : site.index()) {
             String name = FilePaths.ofText(index);
+            if (site.hidden().matchesPattern(path + name)) {
+                continue;
+            }
             try (Target target = directory.find(path + name)) {
                 if (target == null || target.kind() != Kind.REGULAR_FILE) {
                     continue;

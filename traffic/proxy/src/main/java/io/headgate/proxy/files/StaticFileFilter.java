@@ -56,7 +56,7 @@ public final class StaticFileFilter implements HttpFilter {
                 return Template.BAD_VARIABLE;
             }
             String name = FilePaths.decode(path);
-            boolean servable = name != null && (site.servesHidden() || !FilePaths.isHidden(name));
+            boolean servable = name != null && !site.hidden().contains(name);
             paths.add(servable ? name : SiteLookup.UNSERVABLE);
         }
         var lookup = new SiteLookup(site, paths, requestPath.endsWith("/"), encodings(request.head()));
@@ -113,7 +113,7 @@ public final class StaticFileFilter implements HttpFilter {
     private FilterResult withoutIndex(FilterContext request, String path) {
         ListingFormat format = site.listing();
         if (format != null && reads(request)) {
-            var listing = new DirectoryListing(site.root(), path, format, site.servesHidden());
+            var listing = new DirectoryListing(site.root(), path, format, site.hidden());
             return request.local(DirectoryListings.LOCAL).respond(request, listing, requestPath(request));
         }
         return noIndex == null ? respondOrPass(request, NO_INDEX) : noIndex.onRequest(request);

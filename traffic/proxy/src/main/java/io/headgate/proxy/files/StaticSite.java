@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param canonicalRedirects whether a final slash is corrected as in Caddy, and not as in nginx
  * @param precompressed in the order of preference
  * @param isAlwaysPrecompressed whether a variant is sent to every client, and even without its original
- * @param servesHidden whether a name may start with a dot
+ * @param hidden the names that count as missing
  */
 public record StaticSite(
         FileRoot root,
@@ -26,7 +26,7 @@ public record StaticSite(
         List<PrecompressedEncoding> precompressed,
         boolean isAlwaysPrecompressed,
         MediaTypes types,
-        boolean servesHidden) {
+        HiddenNames hidden) {
     public StaticSite {
         candidates = List.copyOf(candidates);
         index = List.copyOf(index);

@@ -51,7 +51,7 @@ final class DirectoryListingsTest {
                 /* precompressed= */ List.of(),
                 /* isAlwaysPrecompressed= */ false,
                 new MediaTypes(Map.of(), MediaTypes.DEFAULT_TYPE, /* charset= */ null),
-                /* servesHidden= */ false);
+                HiddenNames.DOT_FILES);
         var filter = new StaticFileFilter(site, /* found= */ null, /* fallback= */ null, /* noIndex= */ null);
         proxy.swap(SnapshotBuilder.to().filters(filter).build());
     }

@@ -90,7 +90,7 @@ final class FileTransferTest {
                 /* precompressed= */ List.of(),
                 /* isAlwaysPrecompressed= */ false,
                 types,
-                /* servesHidden= */ false);
+                HiddenNames.DOT_FILES);
         return new StaticFileFilter(site, /* found= */ null, /* fallback= */ null, /* noIndex= */ null);
     }
 

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param noIndex takes the requests for a directory that has no index file; null for 403
  * @param fallback null for the route's pool, or else 404
  * @param types media types by extension, in lower case
+ * @param hide patterns for the names and paths that count as missing
  */
 public record FilesConfig(
         Path root,
@@ -38,7 +39,8 @@ public record FilesConfig(
         Map<String, String> types,
         String defaultType,
         @Nullable String charset,
-        boolean hidden) {
+        boolean hidden,
+        List<String> hide) {
     static final List<String> DEFAULT_INDEX = List.of("index.html");
 
     public FilesConfig {
@@ -47,6 +49,7 @@ public record FilesConfig(
         index = List.copyOf(index);
         precompressed = List.copyOf(precompressed);
         types = Map.copyOf(types);
+        hide = List.copyOf(hide);
     }
 
     /** The treatment of a request that is not served a file. */

@@ -10,6 +10,7 @@ import io.headgate.configuration.template.TemplateConfig;
 import io.headgate.configuration.yaml.YamlValue;
 import io.headgate.proxy.files.FileCounter;
 import io.headgate.proxy.files.FileRoot;
+import io.headgate.proxy.files.HiddenNames;
 import io.headgate.proxy.files.MediaTypes;
 import io.headgate.proxy.files.StaticFileFilter;
 import io.headgate.proxy.files.StaticSite;
@@ -57,7 +58,7 @@ public final class FilesFilterType implements RouteFilterType<FilesConfig> {
                 settings.precompressed(),
                 settings.precompressedAlways(),
                 new MediaTypes(settings.types(), settings.defaultType(), settings.charset()),
-                settings.hidden());
+                new HiddenNames(settings.hidden(), settings.hide()));
         return new StaticFileFilter(
                 site,
                 compile(settings.found(), "file-exists"),
@@ -181,6 +182,10 @@ public final class FilesFilterType implements RouteFilterType<FilesConfig> {
                     "hidden": {
                       "description": "Whether names that start with a dot are served. /.well-known/ always is.",
                       "default": false, "type": "boolean"
+                    },
+                    "hide": {
+                      "description": "Names, or paths below the root, that count as missing. * and ? are wildcards.",
+                      "default": [], "type": "array", "items": { "type": "string" }
                     },
                     "symlinks": {
                       "description": "Directories besides the root into which symbolic links may lead.",

@@ -30,6 +30,10 @@ final class FilesReader {
     private static final IntRange FALLBACK_STATUS = new IntRange(200, 599);
     private static final TextRule INDEX = new TextRule(
             Pattern.compile("(?!\\.\\.?$)[^/\\\\\\p{Cntrl}]+"), 255, "a file name without a slash, such as index.html");
+    private static final TextRule HIDE = new TextRule(
+            Pattern.compile("(?!(.*/)?\\.\\.?(/|$))(?:%1$s|(?:/%1$s)+)".formatted("[^/\\\\\\p{Cntrl}]+")),
+            1_024,
+            "a name such as *.bak, or a path below the root without a final slash, such as /drafts");
     private static final TextRule EXTENSION =
             new TextRule(Pattern.compile("[0-9A-Za-z_+~-]+"), 64, "an extension without a dot, such as wasm");
     private static final TextRule CHARSET =
@@ -69,7 +73,8 @@ final class FilesReader {
                 /* types= */ Map.of(),
                 MediaTypes.DEFAULT_TYPE,
                 /* charset= */ null,
-                /* hidden= */ false);
+                /* hidden= */ false,
+                /* hide= */ List.of());
     }
 
     private @Nullable FilesConfig settings(YamlSection section) {
@@ -108,6 +113,7 @@ final class FilesReader {
                 section.read("default-type", MediaTypes.DEFAULT_TYPE, value -> value.text(TextRule.CONTENT_TYPE));
         String charset = section.read("charset", value -> value.text(CHARSET));
         boolean hidden = section.flag("hidden", false);
+        List<String> hide = section.list("hide", item -> item.text(HIDE));
         List<Path> symlinks = section.list("symlinks", scope::exposedDirectory);
         if (root == null) {
             return null;
@@ -133,7 +139,8 @@ final class FilesReader {
                 types,
                 defaultType,
                 charset,
-                hidden);
+                hidden,
+                hide);
     }
 
     /** Returns null also for {@code false}. */

@@ -347,6 +347,22 @@ final class FilesFilterTest {
     }
 
     @Test
+    void hideRemovesNamesAndPathsFromResponsesAndListings() throws Exception {
+        for (String name :
+                List.of("a.bak", "a.bak.txt", "%C3%A4.x", "ab.x", "b/c.bak/d", "b/old/e", "old/f", "b/index.html")) {
+            server.write("pub/" + name, "1");
+        }
+        server.serve("files: { root: ROOT/pub, listing: true, hide: ['*.bak', '?.x', /old, '/*/index.html'] }");
+
+        assertThat(links("/")).containsExactly("../", "b/", "a.bak.txt", "ab.x");
+        assertThat(links("/b/")).containsExactly("../", "old/");
+        assertThat(get("/b/old/e")).isEqualTo("200 1");
+        for (String path : List.of("/a.ba%6b", "/%C3%A4.x", "/b/c.bak/d", "/old", "//old/f", "/b//index.html")) {
+            assertThat(get(path)).as(path).isEqualTo("404 no-file");
+        }
+    }
+
+    @Test
     void aListingEscapesEveryNameAndItsLinksLeadToTheFiles() throws Exception {
         String directory = "/%3Ci%3E/";
         List<String> names = List.of("%22%3E%3Cscript%3E%26", "a%0Ab", "javascript%3Aa%3F%23%25", "%C3%A4", "%FF");
