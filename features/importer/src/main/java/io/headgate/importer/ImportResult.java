@@ -16,6 +16,7 @@ import io.headgate.importer.source.Finding;
 import io.headgate.importer.source.Ledger;
 import io.headgate.importer.source.SourceException;
 import io.headgate.importer.source.SourceFiles;
+import io.headgate.importer.source.UnsetVariables;
 import io.headgate.importer.source.Verdict;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -59,8 +60,12 @@ public record ImportResult(String yaml, int directives, List<Finding> findings, 
      */
     public static ImportResult of(List<Path> sources, BiFunction<SourceFiles, Ledger, OutputConfig> translation) {
         var ledger = new Ledger();
-        OutputConfig config = translation.apply(new SourceFiles(), ledger);
-        List<Finding> findings = ledger.findings();
+        var files = new SourceFiles();
+        OutputConfig config = translation.apply(files, ledger);
+        UnsetVariables unset = files.unsetVariables();
+        List<Finding> findings = ledger.findings().stream()
+                .map(each -> new Finding(each.at(), each.directive(), each.verdict(), unset.named(each.message())))
+                .toList();
         String names = sources.stream().map(Path::toString).collect(Collectors.joining(", "));
         var yaml = new StringBuilder(YamlWriter.comment("Imported from " + names + "."));
         var wording = new SourceComments(sources.getFirst());
@@ -71,7 +76,12 @@ public record ImportResult(String yaml, int directives, List<Finding> findings, 
         section(yaml, shown, Verdict.UNSUPPORTED, "Not translated:");
         section(yaml, shown, Verdict.DIFFERS, "Translated with a difference:");
         yaml.append(YamlWriter.document(config.document(), wording));
-        return new ImportResult(yaml.toString(), ledger.size(), findings, check(yaml.toString()));
+        // A file whose name comes from the environment cannot be looked for.
+        List<ConfigProblem> problems = check(yaml.toString()).stream()
+                .filter(problem -> problem.kind() != ConfigProblem.Kind.FILE
+                        || UnsetVariables.in(problem.message()).isEmpty())
+                .toList();
+        return new ImportResult(unset.tagged(yaml.toString()), ledger.size(), findings, problems);
     }
 
     private static void section(StringBuilder yaml, List<Finding> findings, Verdict verdict, String title) {

@@ -127,12 +127,14 @@ final class TlsImportTest {
     }
 
     @Test
-    void aDnsProviderIsReportedAndTheOutputHasNoProblems() throws IOException {
+    void aDnsProviderBecomesAProgramThatTheUserProvides() throws IOException {
         Imported imported = caddy("a.com, *.a.com; tls {; dns cloudflare %s; }".formatted(SECRET));
 
-        assertThat(imported.reported(Verdict.UNSUPPORTED)).containsExactly("a.com, *.a.com", "dns ...");
-        assertThat(imported.output()).contains("tls: letsencrypt", "tls: local");
-        assertThat(imported.result().problems()).isEmpty();
+        assertThat(imported.reported(Verdict.DIFFERS)).contains("dns ...");
+        assertThat(imported.output())
+                .contains("challenges: [dns-01]", "command: [/etc/headgate/dns-cloudflare]")
+                .doesNotContain("tls: local");
+        assertThat(imported.result().problems()).singleElement().asString().contains("dns-cloudflare was not found");
     }
 
     @ParameterizedTest

@@ -20,6 +20,7 @@ hosts:
 #> 9:47 hosts.*.routes[3].files.root: warning: directory /absent/www does not exist
 #> 9:76 hosts.*.routes[3].files.precompressed[0]: gz (expected: one of br, zstd, gzip)
 #> 9:90 hosts.*.routes[3].files.charset: utf 8 (expected: the name of a character set, such as utf-8)
+#> 9:106 hosts.*.routes[3].files.hide[0]: a/b (expected: a name such as *.bak, or a path below the root without a final slash, such as /drafts)
 #> 10:47 hosts.*.routes[4].files.root: warning: directory /absent/www does not exist
 #> 10:69 hosts.*.routes[4].files.types..wasm: .wasm (expected: an extension without a dot, such as wasm)
 #> 10:98 hosts.*.routes[4].files.types.md: markdown (expected: a media type such as text/plain)

@@ -1,19 +1,29 @@
 package io.headgate.importer.caddy;
 
 import io.headgate.importer.caddy.syntax.CaddyDirective;
+import io.headgate.importer.caddy.syntax.CaddyValues;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.tls.AcmeSettings;
 import io.headgate.importer.tls.CertifiedNames;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Chooses the issuer of each name, from the global options and the site's {@code tls}. Confined to one import. */
 final class AutomaticHttps {
     private static final String LOCAL = "local";
     private static final String ZEROSSL = "https://acme.zerossl.com/v2/DV90";
+    private static final String DNS_PROGRAM = "/etc/headgate/dns-";
+    private static final Duration DEFAULT_PROPAGATION_DELAY = Duration.ofSeconds(60);
+    private static final Duration MAX_PROPAGATION_DELAY = Duration.ofHours(1);
+
+    /** The options of {@code tls} and of an issuer that configure the DNS-01 challenge. */
+    static final String DNS_OPTIONS = "dns|resolvers|propagation_(delay|timeout)|dns_ttl|dns_challenge_override_domain";
+
     private static final List<String> CHALLENGES = List.of("http-01", "tls-alpn-01");
 
     /** The names for which Caddy uses its internal CA, unless their site chooses another. */
@@ -30,7 +40,7 @@ final class AutomaticHttps {
     /** Returns {@code issuer} and {@code on-demand} for a name in a site's address. Empty if Headgate issues none. */
     OutputMap settings(CaddySite site, String name) {
         var tls = new OutputMap();
-        if (site.certificateFiles().isPresent() || !global.managesCertificates() || name.startsWith("[")) {
+        if (site.certificateFiles().isPresent() || !global.managesCertificates()) {
             return tls;
         }
         Optional<String> ask = name.startsWith("*") ? onDemandUrl(site) : Optional.empty();
@@ -60,6 +70,7 @@ final class AutomaticHttps {
                 }
             }
         }
+        url = url.filter(each -> each.matches("https?://[!-~]+"));
         if (url.isEmpty()) {
             onDemand.getFirst().unsupported("Headgate needs a URL that allows each name. Set tls.on-demand.ask.");
         }
@@ -90,7 +101,14 @@ final class AutomaticHttps {
         List<CaddyDirective> options = acmeOptions(site, module);
         options.stream()
                 .filter(option -> option.name().matches("acme_ca|ca|dir"))
-                .forEach(option -> acme.directory(option.arg(0)));
+                .forEach(option -> {
+                    if (option.arg(0).matches("http://(?!(localhost|127\\.[\\d.]+|\\[::1])([:/]|$)).*")) {
+                        option.entry().differs("Headgate reaches a CA on another machine only with https.");
+                        acme.directory(option.arg(0).replaceFirst("http", "https"));
+                    } else {
+                        acme.directory(option.arg(0));
+                    }
+                });
         boolean isCertifiable = acme.isLetsEncrypt()
                 ? name.equals(SiteAddress.ANY_HOST) || CertifiedNames.isPublic(name)
                 : choosesAcme || module.isPresent() || !INTERNAL.matcher(name).matches();
@@ -98,7 +116,16 @@ final class AutomaticHttps {
             return local(site);
         }
         List<String> challenges = new ArrayList<>(CHALLENGES);
-        options.forEach(option -> apply(option, acme, challenges));
+        Optional<OutputMap> dns = dnsChallenge(options);
+        options.stream()
+                .filter(option -> !option.name().matches("acme_dns|" + DNS_OPTIONS))
+                .forEach(option -> apply(option, acme, challenges));
+        if (dns.isPresent()) {
+            // With a DNS provider, Caddy uses no other challenge.
+            acme.put("challenges", List.of("dns-01"));
+            acme.put("dns", dns.get());
+            return acme.addTo(output);
+        }
         if (isWildcard || challenges.isEmpty()) {
             site.block()
                     .entry()
@@ -112,7 +139,56 @@ final class AutomaticHttps {
         return acme.addTo(output);
     }
 
+    /** Returns the issuer's {@code dns}, with a program that the user provides in place of Caddy's plugin. */
+    private Optional<OutputMap> dnsChallenge(List<CaddyDirective> options) {
+        List<CaddyDirective> providers = options.stream()
+                .filter(option -> option.name().matches("(acme_)?dns"))
+                .toList();
+        List<CaddyDirective> tuning = options.stream()
+                .filter(option ->
+                        option.name().matches(DNS_OPTIONS) && !option.name().equals("dns"))
+                .toList();
+        List<CaddyDirective> shared = global.certificateOptions("dns");
+        if (providers.isEmpty() && (tuning.isEmpty() || shared.isEmpty())) {
+            tuning.forEach(option -> option.unsupported("It needs a DNS provider."));
+            return Optional.empty();
+        }
+        providers.forEach(CaddyDirective::translated);
+        CaddyDirective provider = Stream.concat(
+                        shared.stream(),
+                        providers.stream().filter(each -> !each.args().isEmpty()))
+                .reduce((_, last) -> last)
+                .orElseThrow(() -> providers.getLast().invalid("it names no provider"));
+        String program = DNS_PROGRAM + provider.arg(0).replaceAll("[^\\w-]", "_");
+        provider.translated();
+        provider.entry()
+                .differs("Headgate has no DNS provider plugins, and does not start until you provide the program "
+                        + program
+                        + ". It publishes the TXT records, like a script for lego's provider exec."
+                        + " See the issuer's dns.command.");
+        OutputMap dns = OutputMap.of("command", List.of(program));
+        tuning = Stream.concat(global.certificateOptions("tls_resolvers").stream(), tuning.stream())
+                .toList();
+        for (CaddyDirective option : tuning) {
+            option.translated();
+            switch (option.name()) {
+                case "propagation_delay" ->
+                    dns.put(
+                            "propagation-delay",
+                            CaddyValues.duration(option, DEFAULT_PROPAGATION_DELAY, MAX_PROPAGATION_DELAY));
+                case "dns_ttl" -> option.entry().differs("The program " + program + " has to set this TTL.");
+                case "dns_challenge_override_domain" ->
+                    option.entry().differs("The program " + program + " has to publish the records at this name.");
+                default ->
+                    option.entry()
+                            .differs("Headgate does not poll DNS. It waits for the issuer's dns.propagation-delay.");
+            }
+        }
+        return Optional.of(dns);
+    }
+
     private static String local(CaddySite site) {
+        site.tlsOptions(DNS_OPTIONS).forEach(option -> option.unnecessary("The local CA needs no challenge."));
         site.block().entry().differs("Headgate's local CA has its own root certificate, which clients must trust.");
         return LOCAL;
     }
@@ -120,13 +196,13 @@ final class AutomaticHttps {
     /** Returns the options that configure ACME for a site. Later ones override earlier ones. */
     private List<CaddyDirective> acmeOptions(CaddySite site, Optional<CaddyDirective> module) {
         List<CaddyDirective> options =
-                new ArrayList<>(global.certificateOptions("email|key_type|acme_(ca|ca_root|eab|dns)|dns"));
+                new ArrayList<>(global.certificateOptions("email|key_type|acme_(ca|ca_root|eab|dns)"));
         for (CaddyDirective tls : site.block().children("tls")) {
             if (tls.args().size() == 1 && tls.arg(0).contains("@")) {
                 options.add(implied("email", tls.arg(0), tls));
             }
         }
-        options.addAll(site.tlsOptions("ca|ca_root|key_type|eab|dns"));
+        options.addAll(site.tlsOptions("ca|ca_root|key_type|eab|" + DNS_OPTIONS));
         module.ifPresent(issuer -> {
             if (issuer.arg(0).equals("zerossl")) {
                 issuer.unsupported("Headgate uses ZeroSSL through ACME. Add external-account to the issuer.");
@@ -151,7 +227,14 @@ final class AutomaticHttps {
             case "acme_ca", "ca", "dir" -> {
                 // Already applied, because the directory decides whether ACME is used.
             }
-            case "email", "profile" -> acme.put(option.name(), option.arg(0));
+            case "email" -> {
+                if (option.arg(0).matches("[!-~&&[^@,]]+@[\\w-]+(\\.[\\w-]+)+")) {
+                    acme.put("email", option.arg(0));
+                } else {
+                    option.unsupported("This is no email address, so the account has no contact.");
+                }
+            }
+            case "profile" -> acme.put("profile", option.arg(0));
             case "acme_ca_root", "ca_root", "trusted_roots" -> {
                 acme.put("ca", option.arg(0));
                 if (option.args().size() > 1) {
@@ -175,9 +258,7 @@ final class AutomaticHttps {
             }
             case "disable_http_challenge" -> challenges.remove("http-01");
             case "disable_tlsalpn_challenge" -> challenges.remove("tls-alpn-01");
-            case "acme_dns", "dns" ->
-                option.unsupported("Headgate has no DNS provider plugins, so the CA must reach it on port 80 or 443."
-                        + " For DNS-01, give the issuer a dns.command or dns.delegated-to.");
+
             default -> option.unsupported("Headgate's issuers have no such setting.");
         }
     }

@@ -6,9 +6,11 @@ import io.headgate.importer.caddy.CaddyListeners.Served;
 import io.headgate.importer.caddy.handler.RouteWriter;
 import io.headgate.importer.caddy.request.CaddyRequest;
 import io.headgate.importer.match.ConditionalRoute;
+import io.headgate.importer.match.RequestCondition;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;
+import io.headgate.importer.output.WholeRegex;
 import io.headgate.importer.tls.ClientAuthSettings;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +19,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +51,7 @@ final class CaddyHosts {
         Set<String> names = new LinkedHashSet<>();
         listeners.forEach(listener -> names.addAll(listener.sites().keySet()));
         names.addAll(matchedHosts);
-        names.remove(ANY_HOST);
+        names.removeIf(name -> name.equals(ANY_HOST) || !SiteAddress.isHostName(name));
         names.add(ANY_HOST);
         Map<Host, List<String>> hosts = new LinkedHashMap<>();
         for (String name : names) {
@@ -152,12 +155,13 @@ final class CaddyHosts {
             for (String pattern : patterns) {
                 CaddySite site = listener.sites().get(pattern);
                 if (site != null) {
-                    return site.routes(new CaddyRequest.Origin(
+                    List<ConditionalRoute> routes = site.routes(new CaddyRequest.Origin(
                             name,
                             listener.isTls(),
                             listener.hasDefaultPort(),
                             listener.client(),
                             clientAuth.verified() != null));
+                    return onlyAt(listener.localAddresses().getOrDefault(site, Set.of()), routes);
                 }
             }
             for (String pattern : patterns) {
@@ -171,6 +175,21 @@ final class CaddyHosts {
                 listener.isTls()
                         ? OutputMap.of("drop", true).comment("Caddy has no certificate for other names.")
                         : OutputMap.of("respond", OutputMap.of("status", 200)).comment("No site has this name."));
+    }
+
+    /** Drops the connections to other addresses of the listener, unless there are none to choose from. */
+    private static List<ConditionalRoute> onlyAt(Set<String> addresses, List<ConditionalRoute> routes) {
+        if (addresses.isEmpty()) {
+            return routes;
+        }
+        OutputMap test = OutputMap.of("template", "${local-address}")
+                .put("regex", addresses.stream().map(WholeRegex::quote).collect(Collectors.joining("|")));
+        List<ConditionalRoute> guarded = new ArrayList<>(routes);
+        guarded.addFirst(new ConditionalRoute(
+                List.of(new RequestCondition.Unless(new RequestCondition.KeyIs("text", test))),
+                null,
+                OutputMap.of("drop", true).comment("The site is bound to other addresses.")));
+        return guarded;
     }
 
     private static OutputMap redirectToHttps(String port) {

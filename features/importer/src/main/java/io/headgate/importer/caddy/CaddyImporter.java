@@ -32,7 +32,7 @@ public final class CaddyImporter implements Importer {
         List<CaddyDirective> blocks = new CaddyParser(files, ledger, environment).parse(file);
         var output = new OutputConfig();
         var options = new GlobalOptions();
-        var context = new SiteContext(file, options.order(), options.logs(), output);
+        var context = new SiteContext(file, options.order(), options.logs(), files.unsetVariables(), output);
         List<CaddySite> sites = new ArrayList<>();
         for (CaddyDirective block : blocks) {
             if (block.name().startsWith("&(")) {
@@ -54,7 +54,7 @@ public final class CaddyImporter implements Importer {
         List<String> matchedHosts =
                 blocks.stream().flatMap(CaddyMatchers::hostNames).toList();
         var automatic = new AutomaticHttps(options, output);
-        var listeners = new CaddyListeners(sites, options, automatic, output);
+        var listeners = new CaddyListeners(sites, options, automatic, context, output);
         new CaddyHosts(listeners.list(), matchedHosts, automatic, output).write();
 
         blocks.forEach(CaddyImporter::reportUnreached);

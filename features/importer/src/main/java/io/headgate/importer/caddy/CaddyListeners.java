@@ -1,6 +1,7 @@
 package io.headgate.importer.caddy;
 
-import io.headgate.importer.caddy.request.CaddyRequest.ClientSource;
+import io.headgate.importer.caddy.handler.SiteContext;
+import io.headgate.importer.caddy.request.ClientSource;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
 import io.headgate.importer.caddy.syntax.CaddyValues;
 import io.headgate.importer.output.OutputConfig;
@@ -8,6 +9,8 @@ import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.tls.ClientAuthSettings;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,6 +28,7 @@ final class CaddyListeners {
      *
      * @param sites by the host in their address
      * @param redirects the HTTPS port, as the URL shows it, of each host that is redirected
+     * @param localAddresses those of the sites that are bound to only some of the listener's addresses
      * @param clientAuth the listener's own policy
      */
     record Served(
@@ -34,6 +38,7 @@ final class CaddyListeners {
             ClientSource client,
             Map<String, CaddySite> sites,
             Map<String, String> redirects,
+            Map<CaddySite, Set<String>> localAddresses,
             @Nullable ClientAuthSettings clientAuth) {}
 
     private static final class Draft {
@@ -41,6 +46,7 @@ final class CaddyListeners {
         final boolean isTls;
         final Map<String, CaddySite> sites = new LinkedHashMap<>();
         final Map<String, String> redirects = new LinkedHashMap<>();
+        final Map<CaddySite, Set<String>> localAddresses = new HashMap<>();
         final OutputMap settings = new OutputMap();
 
         Draft(int port, boolean isTls) {
@@ -52,12 +58,30 @@ final class CaddyListeners {
     private final GlobalOptions options;
     private final AutomaticHttps automatic;
     private final OutputConfig output;
+    private final SiteContext context;
+    private final Set<Integer> portsOnAllAddresses = new HashSet<>();
     private final Map<String, Draft> drafts = new LinkedHashMap<>();
 
-    CaddyListeners(List<CaddySite> sites, GlobalOptions options, AutomaticHttps automatic, OutputConfig output) {
+    CaddyListeners(
+            List<CaddySite> sites,
+            GlobalOptions options,
+            AutomaticHttps automatic,
+            SiteContext context,
+            OutputConfig output) {
+        this.context = context;
         this.automatic = automatic;
         this.options = options;
         this.output = output;
+        for (CaddySite site : sites) {
+            if (site.interfaces().stream().anyMatch(bind -> address(bind, site).isEmpty())) {
+                for (SiteAddress address : site.addresses()) {
+                    portsOnAllAddresses.add(address.port());
+                    if (address.isTls() && options.redirectsToHttps()) {
+                        portsOnAllAddresses.add(options.httpPort());
+                    }
+                }
+            }
+        }
         for (CaddySite site : sites) {
             for (SiteAddress address : site.addresses()) {
                 site.interfaces().forEach(bind -> add(site, address, bind));
@@ -71,6 +95,22 @@ final class CaddyListeners {
         if (previous != null && !previous.equals(site)) {
             throw site.block().invalid("the site at " + previous.block().entry().at() + " has the same address");
         }
+        if (!SiteAddress.isHostName(address.host())) {
+            site.block()
+                    .entry()
+                    .unsupported("A host cannot have the name " + address.host() + ". Use another, or none.");
+        }
+        if (portsOnAllAddresses.contains(address.port())
+                && !bind.startsWith("unix/")
+                && site.interfaces().stream()
+                        .noneMatch(each -> address(each, site).isEmpty())) {
+            draft.localAddresses
+                    .computeIfAbsent(site, _ -> new LinkedHashSet<>())
+                    .add(address(bind, site));
+            site.block()
+                    .entry()
+                    .differs("It shares the listener on all addresses, whose other sites also respond on this one.");
+        }
         if (address.host().startsWith("*.")) {
             site.block().entry().differs("A wildcard also matches names with several more labels.");
         }
@@ -82,13 +122,24 @@ final class CaddyListeners {
         }
     }
 
+    /** Returns the IP address in an argument of {@code bind}, which is empty for all addresses, or else the socket. */
+    private static String address(String bind, CaddySite site) {
+        String host = bind.replaceFirst("^tcp[46]?/", "")
+                .replaceFirst("^\\[(.*)]$", "$1")
+                .replaceFirst("^(0\\.0\\.0\\.0|::)$", "")
+                .replaceFirst("^localhost$", "127.0.0.1");
+        if (!host.matches("|unix/.+|\\d+(\\.\\d+){3}|[\\p{XDigit}.]*:[\\p{XDigit}:.]+")) {
+            throw site.block().invalid("bind " + bind + " (expected: an IP address or unix/PATH)");
+        }
+        return host;
+    }
+
     private Draft draft(CaddySite site, String bind, int port, boolean isTls) {
-        String host = bind.replaceFirst("^tcp[46]?/", "").replaceFirst("^(0\\.0\\.0\\.0|\\[?::]?)$", "");
-        String address = (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port;
+        String host = portsOnAllAddresses.contains(port) ? "" : address(bind, site);
+        String address = (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
         String[] socket = bind.replaceFirst("^unix/", "unix:").split("\\|", 2);
-        Draft draft = drafts.computeIfAbsent(
-                bind.startsWith("unix/") ? socket[0] : address.replace("localhost:", "127.0.0.1:"),
-                _ -> new Draft(port, isTls));
+        Draft draft =
+                drafts.computeIfAbsent(bind.startsWith("unix/") ? socket[0] : address, _ -> new Draft(port, isTls));
         if (draft.isTls != isTls) {
             throw site.block().invalid("port " + port + " cannot serve both HTTP and HTTPS");
         }
@@ -130,15 +181,16 @@ final class CaddyListeners {
             draft.redirects.putIfAbsent(SiteAddress.ANY_HOST, "");
         }
         ClientSource client = options.configure(bind, listener);
-        List<String> trusted = client == ClientSource.CONNECTION ? trustedByAll(draft.sites.values()) : List.of();
+        List<String> trusted = client.equals(ClientSource.CONNECTION) ? trustedByAll(draft.sites.values()) : List.of();
         if (!trusted.isEmpty()) {
             trusted.forEach(network -> listener.add("trusted-proxies", network));
-            client = ClientSource.TRUSTED_PROXIES;
+            client = new ClientSource.Forwarded();
         }
         boolean isUsualPort = draft.port == (draft.isTls ? 443 : 80);
-        String name =
-                output.addListener((draft.isTls ? "https" : "http") + (isUsualPort ? "" : "-" + draft.port), listener);
-        return new Served(name, draft.isTls, isUsualPort, client, draft.sites, draft.redirects, clientAuth);
+        String name = output.addListener(
+                (draft.isTls ? "https" : "http") + (isUsualPort ? "" : context.named(":" + draft.port)), listener);
+        return new Served(
+                name, draft.isTls, isUsualPort, client, draft.sites, draft.redirects, draft.localAddresses, clientAuth);
     }
 
     private void addCertificates(OutputMap listener, Map<String, CaddySite> sites) {
@@ -156,8 +208,10 @@ final class CaddyListeners {
         }
     }
 
-    private static OutputMap placeholder(String host, CaddySite site) {
-        String name = host.equals(SiteAddress.ANY_HOST) ? "default" : host.replace("*", "wildcard");
+    private OutputMap placeholder(String host, CaddySite site) {
+        String name = host.equals(SiteAddress.ANY_HOST)
+                ? "default"
+                : context.named(host).replace("*", "wildcard");
         String stem = CERTIFICATES + name.replaceAll("[^\\w.-]", "_");
         site.block()
                 .entry()
@@ -202,9 +256,11 @@ final class CaddyListeners {
                 .anyMatch(word -> word.matches("(?s).*(client_ip|remote_ip|ip_hash).*|invoke|php_fastcgi"));
         List<List<String>> settings = directives.stream()
                 .filter(directive -> directive.name().equals("reverse_proxy"))
-                .map(proxy -> CaddyValues.networks(proxy.children("trusted_proxies").stream()
-                        .flatMap(option -> option.args().stream())
-                        .toList()))
+                .map(proxy -> CaddyValues.networks(
+                        proxy,
+                        proxy.children("trusted_proxies").stream()
+                                .flatMap(option -> option.args().stream())
+                                .toList()))
                 .distinct()
                 .toList();
         return settings.size() == 1 && !readsClient ? settings.getFirst() : List.of();

@@ -111,10 +111,22 @@ final class CaddySite {
                 }
                 case "ciphers" -> CipherSettings.putCiphers(listener, list, option.entry());
                 case "curves" -> CipherSettings.putGroups(listener, list, option.entry());
-                case "client_auth", "issuer", "ca", "ca_root", "eab", "key_type", "dns", "on_demand" -> {
+                case "alpn" -> {
+                    if (!option.args().contains("h2")) {
+                        listener.put("http2", false);
+                        option.entry().differs("All hosts of the listener have only HTTP/1.1.");
+                    } else if (!option.args().equals(List.of("h2", "http/1.1"))) {
+                        option.entry().differs("Headgate offers h2, and then http/1.1.");
+                    }
+                }
+                case "client_auth", "issuer", "ca", "ca_root", "eab", "key_type", "on_demand" -> {
                     // CaddyClientAuth and AutomaticHttps translate these.
                 }
-                default -> option.unsupported("Headgate's listeners and issuers have no such setting.");
+                default -> {
+                    if (!option.name().matches(AutomaticHttps.DNS_OPTIONS)) {
+                        option.unsupported("Headgate's listeners and issuers have no such setting.");
+                    }
+                }
             }
         }
     }

@@ -1,7 +1,8 @@
 package io.headgate.importer.caddy;
 
+import io.headgate.configuration.yaml.TextRule;
 import io.headgate.importer.caddy.handler.DirectiveOrder;
-import io.headgate.importer.caddy.request.CaddyRequest.ClientSource;
+import io.headgate.importer.caddy.request.ClientSource;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
 import io.headgate.importer.caddy.syntax.CaddyValues;
 import io.headgate.importer.output.OutputMap;
@@ -42,7 +43,13 @@ final class GlobalOptions {
                 defaultBind = option.args();
             }
             case "auto_https" -> autoHttps.addAll(option.args());
-            case "default_sni" -> defaultSni = option.arg(0);
+            case "default_sni" -> {
+                if (TextRule.HOST.accepts(option.arg(0))) {
+                    defaultSni = option.arg(0);
+                } else {
+                    option.unsupported("The listener's tls.default-sni must be a host name.");
+                }
+            }
             case "order" -> order.change(option);
             case "servers" -> servers.add(option);
             case "log" -> {
@@ -58,6 +65,7 @@ final class GlobalOptions {
                     "cert_issuer",
                     "key_type",
                     "local_certs",
+                    "tls_resolvers",
                     "on_demand_tls" -> {
                 certificateOptions.add(option);
                 option.unnecessary("No certificate of the output depends on it.");
@@ -88,6 +96,8 @@ final class GlobalOptions {
             differs(option, "Headgate has its own admin API and metrics: see the key admin.");
         } else if (name.matches("grace_period|shutdown_delay")) {
             differs(option, "Headgate ends its connections after the time in the key drain.");
+        } else if (name.equals("cache")) {
+            option.unsupported("Headgate has no response cache.");
         } else if (name.matches("debug|persist_config")) {
             option.unnecessary("It configures Caddy's own process.");
         } else {
@@ -154,36 +164,15 @@ final class GlobalOptions {
         // Caddy's default. A load balancer in front may count on it.
         listener.map("timeouts").put("idle", "5m");
         options.forEach(option -> serverOption(option, listener));
-        if (options.stream().noneMatch(option -> option.name().equals("trusted_proxies"))) {
-            return ClientSource.CONNECTION;
-        }
-        boolean isTranslated = options.stream().allMatch(option -> switch (option.name()) {
-            case "trusted_proxies" -> option.arg(0).equals("static");
-            case "client_ip_headers" ->
-                option.arg(0).equalsIgnoreCase("X-Forwarded-For")
-                        && option.args().size() == 1;
-            default -> true;
-        });
-        return isTranslated ? ClientSource.TRUSTED_PROXIES : ClientSource.UNTRANSLATED;
+        return TrustedProxies.configure(options, listener);
     }
 
     private static void serverOption(CaddyDirective option, OutputMap listener) {
         switch (option.name()) {
-            case "trusted_proxies" -> {
-                if (option.arg(0).equals("static")) {
-                    trust(option.shifted().args(), listener);
-                    option.entry()
-                            .differs("Headgate reads X-Forwarded-For from the right, as with"
-                                    + " trusted_proxies_strict. X-Forwarded-Host is the Host that it received.");
-                } else {
-                    option.unsupported("List the proxies' networks in the listener's trusted-proxies.");
-                }
+            case "trusted_proxies", "client_ip_headers" -> {
+                // TrustedProxies translates these.
             }
-            case "client_ip_headers" -> {
-                if (!option.args().equals(List.of("X-Forwarded-For"))) {
-                    option.entry().differs("Headgate reads the client's address from X-Forwarded-For or Forwarded.");
-                }
-            }
+            case "0rtt" -> option.unnecessary("It applies to HTTP/3, which Headgate does not have.");
             case "max_header_size" -> {
                 long size = Math.clamp(CaddyValues.size(option), MIN_HEAD_BYTES, MAX_HEAD_BYTES);
                 listener.map("limits").put("head", Units.size(size));
@@ -210,16 +199,16 @@ final class GlobalOptions {
         }
     }
 
-    private static void trust(List<String> ranges, OutputMap listener) {
-        CaddyValues.networks(ranges).forEach(network -> listener.add("trusted-proxies", network));
+    private static void trust(CaddyDirective ranges, OutputMap listener) {
+        CaddyValues.networks(ranges, ranges.args()).forEach(network -> listener.add("trusted-proxies", network));
     }
 
     private static void timeout(CaddyDirective option, OutputMap listener) {
-        Duration duration = CaddyValues.duration(option);
-        String value = duration.isZero() ? "none" : Units.timeout(duration);
+
         switch (option.name()) {
-            case "read_header" -> listener.map("timeouts").put("head", value);
-            case "idle" -> listener.map("timeouts").put("idle", value);
+            case "read_header" ->
+                listener.map("timeouts").put("head", CaddyValues.timeout(option, Duration.ofMillis(100)));
+            case "idle" -> listener.map("timeouts").put("idle", CaddyValues.timeout(option, Duration.ofSeconds(1)));
             default ->
                 option.entry().differs("Headgate limits the pauses in a body: see the listener's timeouts.body.");
         }
@@ -229,7 +218,7 @@ final class GlobalOptions {
         if (wrapper.name().equals("proxy_protocol")
                 && !wrapper.children("allow").isEmpty()) {
             listener.put("proxy-protocol", true);
-            wrapper.children("allow").forEach(allow -> trust(allow.args(), listener));
+            wrapper.children("allow").forEach(allow -> trust(allow, listener));
         } else if (!wrapper.name().equals("tls")) {
             wrapper.unsupported("Headgate only has proxy-protocol, for the networks in trusted-proxies.");
         }

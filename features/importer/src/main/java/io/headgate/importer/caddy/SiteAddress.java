@@ -1,5 +1,6 @@
 package io.headgate.importer.caddy;
 
+import io.headgate.configuration.yaml.TextRule;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
 import io.headgate.importer.caddy.syntax.CaddyValues;
 import java.net.IDN;
@@ -22,6 +23,11 @@ record SiteAddress(String host, int port, boolean isTls) {
     /** Returns the hosts in addresses that match a name: itself, its wildcard and {@link #ANY_HOST}. */
     static List<String> patterns(String name) {
         return List.of(name, name.contains(".") ? "*" + name.substring(name.indexOf('.')) : name, ANY_HOST);
+    }
+
+    /** Whether a name from an address or a matcher can be the name of a host. */
+    static boolean isHostName(String name) {
+        return name.equals(ANY_HOST) || TextRule.HOST.accepts(name.replaceAll("^\\*\\.|\\.$", ""));
     }
 
     static SiteAddress parse(String text, CaddyDirective site, GlobalOptions options) {

@@ -36,6 +36,12 @@ public final class SourceFiles {
 
     private int remainingBytes = MAX_BYTES;
     private int reads;
+    private final UnsetVariables unsetVariables = new UnsetVariables();
+
+    /** Returns the environment variables in these files that the output has to read. */
+    public UnsetVariables unsetVariables() {
+        return unsetVariables;
+    }
 
     /**
      * Reads the file that the user named, which may be a pipe.

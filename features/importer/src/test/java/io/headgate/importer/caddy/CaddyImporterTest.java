@@ -71,7 +71,11 @@ final class CaddyImporterTest {
                 "rate_limit {; zone all; }",
                 "templates",
                 "@blocked remote_ip {$UNSET}; respond @blocked 403",
-                "@others {; not header X-Key {$UNSET}; }; abort @others",
+                "@others {; not header X-Key {$UNSET}*; }; abort @others",
+                "@a expression {env.UNSET} == 'a'; abort @a",
+                "route {; templates; respond {{now}}; }",
+                "route {; root /{host}; file_server; }",
+                "rewrite * {path}/../a",
                 "request_header -X-Staff; @others not header X-Staff 1; abort @others",
                 "request_header -*-Internal",
                 "request_header -X-In-*; @others not header X-In-Staff 1; abort @others",
@@ -191,7 +195,11 @@ final class CaddyImporterTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"trusted_proxies cloudflare", "trusted_proxies static ::1; client_ip_headers X-Real-IP"})
+    @ValueSource(
+            strings = {
+                "trusted_proxies cloudfront",
+                "trusted_proxies static ::1; trusted_proxies_strict; client_ip_headers X-Real-IP"
+            })
     void aClientAddressThatHeadgateCannotFindIsNotMatched(String options) throws IOException {
         Imported imported = translate("{; servers {; " + options + "; }; }; :80; @a not client_ip ::1; abort @a");
 
@@ -215,8 +223,9 @@ final class CaddyImporterTest {
     void aProxysTrustDoesNotReachAConditionOnTheClient() throws IOException {
         Imported imported = site("@a not client_ip ::1; abort @a; reverse_proxy a:1 {; trusted_proxies 10.0.0.1; }");
 
-        assertThat(imported.output()).doesNotContain("trusted-proxies");
-        assertThat(imported.reported(Verdict.UNSUPPORTED)).containsExactly("trusted_proxies 10.0.0.1");
+        assertThat(imported.output())
+                .doesNotContain("trusted-proxies")
+                .contains("client: [10.0.0.1/32]", "${header.x-forwarded-for}, ${peer}");
     }
 
     @Test
@@ -281,12 +290,12 @@ final class CaddyImporterTest {
                 "@a remote_ip 192.168.77.1/20; abort @a | client: [192.168.64.0/20]",
                 "respond OK 204 | respond: { status: 204 }",
                 "@a expression {host} == 'a.test'; abort @a | a.test: { routes: [{ drop: true",
-                "reverse_proxy a:1 {; header_down Location http://a/ /; } | replace: [{ name: location, regex: http://a/, with: / }]",
-                "file_server {; hide index.html; } | index: [index.txt]",
+                "reverse_proxy a:1 {; header_down Location http://a/ /; } | regex: http://a/, with: / }",
+                "root /a; file_server browse {; hide *.md .git /a/b /*/c /d; } | listing: true, hide: [*.md, /b, /c]",
                 "@q query a=1; abort @q | query: { a: { exact: 1, occurrence: any } }",
                 "root /a; @f file /.closed; error @f 503 | try: [/.closed], hidden: true, found: { route: status-503 }",
                 "@a vars {cookie.a} x; abort @a | text: { template: ${cookie.a}, regex: x }",
-                "reverse_proxy a:1 {; header_down Location ^http://(.*)$ https://$1; } | with: { template: https://${1} }",
+                "reverse_proxy a:1 {; header_down Location ^http://(.*)$ https://$1; } | template: https://${1}",
                 "vars h {host}; @a expression {vars.h} == 'a'; abort @a | headers: { host: { regex: (?i)(?:a)",
                 "root /a; route {; file_server {; pass_thru; }; respond 410; } | no-index: { route: status-410 }",
                 "handle_path /a.txt {; root * /b/a.txt; file_server; } | path: /a.txt",
@@ -295,9 +304,17 @@ final class CaddyImporterTest {
                 "reverse_proxy {; dynamic a {; name a.test; port 81; }; } | endpoints: [a.test:81]",
                 "reverse_proxy a:1 {; trusted_proxies 10.0.0.1; } | trusted-proxies: [10.0.0.1/32]",
                 "rewrite /a /b; reverse_proxy /b app:1 | rewrite: { path: /b }",
-                "file_server | regex: (?is)/caddyfile",
+                "file_server | hide: [/Caddyfile]",
+                "root /a/{host}/b; file_server | path: { template: /${host}/b${path} }",
+                "root /a; file_server {; status 503; } | [{ status: 503, internal-redirect: { route: files } }]",
+                "templates; respond {{.RemoteIP}} | body: { template: ${peer} }",
+                "request_body {; max_size 1GB; }; respond | max-body: 976562KiB",
+                "reverse_proxy a:1 {; transport http {; read_timeout 5s; }; } | timeouts: { read: 5s }",
+                "@a remote_ip 2001:db8::1/32; abort @a | client: [2001:db8::/32]",
+                "rewrite * ./a/../\u00e4%; reverse_proxy a:1 | path: /%C3%A4%25",
+                "abort /a; abort /b | path: [{ regex: (?i)/a }, { regex: (?i)/b }]",
                 "root /a; file_server browse | listing: true",
-                "request_header A b{method}; reverse_proxy a:1 {; header_up C {header.a}d; } | c: { template: b${method}d }",
+                "request_header A b{method}; reverse_proxy a:1 {; header_up C {header.a}d; } | b${method}d",
                 "redir * \"/a b\" | location: /a%20b",
                 "redir https://a.test{path}?b={header.B} | redirect: { status: 302,",
                 "redir https://{header.A}{uri} | respond: { status: 302 }",
@@ -307,7 +324,7 @@ final class CaddyImporterTest {
                 "reverse_proxy a:1 {; request_buffers 1MB; } | buffer: { request: true }",
                 "reverse_proxy {; dynamic srv _http._tcp.a.test; } | endpoints: [{ srv: _http._tcp.a.test }]",
                 "root /a; php_fastcgi a:1 {; resolve_root_symlink; env A \"\"; } | keep-empty: [A], resolve-root: true",
-                "log {; output file /a.log; level ERROR; }; respond | path: /a.log, if: { template: ${map.server-error} }",
+                "log {; output file /a.log; level ERROR; }; respond | /a.log, if: { template: ${map.server-error}",
                 "log; log_skip /up; respond | { regex: (?i)/up } }, access-log: off",
                 "log {; format filter {; request>uri query {; hash code; }; }; } | uri:${path},",
                 "rate_limit {; zone a {; key {remote_host}; events 5; window 1m; }; } | burst: 5, key: [client]",
@@ -319,6 +336,89 @@ final class CaddyImporterTest {
 
         assertThat(imported.output()).contains(expected);
         assertThat(imported.reported(Verdict.UNSUPPORTED)).isEmpty();
+    }
+
+    /** {@link #translate} checks the output. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "reverse_proxy a:1 {; health_uri \"/a \u00e4\"; health_interval 1ms; health_status 2; }",
+                "reverse_proxy a:1 {; health_port 2; health_headers {; Host a:1; A \u00e4; Connection close; }; }",
+                "reverse_proxy A:1 a:1 {; lb_policy cookie \"a b\"; header_up Host \"a b\"; stream_timeout 0; }",
+                "reverse_proxy a:1 {; header_up X-Forwarded-For a b; header_down Host a; header_up A {cookie.a?}; }",
+                "reverse_proxy a:1 {; transport http {; keepalive 1ms; proxy_protocol v1; versions h2c; }; }",
+                "root /a; try_files \"/a b\" ../\u00e4 /a//b; file_server {; index a/b; }",
+                "root /a; php_fastcgi a:1 {; env \"a b\" c; env SCRIPT_FILENAME /a; }",
+                "rewrite * \"/../a|b{path}?c=d \u00e4\"; reverse_proxy a:1",
+                "@a {; header A \u00e4; method GET, M1; }; respond @a a 205; redir /b https://a/%zz",
+                "@a header \"a b\" c; abort @a",
+                "encode {; minimum_length 5GB; match header Content-Type *json*; }; respond a"
+            })
+    void oddTextNeverMakesTheOutputInvalid(String lines) throws IOException {
+        site(lines);
+    }
+
+    @Test
+    void headgateReadsTheVariablesThatAreNotSet() throws IOException {
+        Imported imported = translate("{; email {$MAIL}; {$MORE}; }; {$MORE}; {$SITE}, www.{$SITE} {; root * {$ROOT};"
+                + " redir /a https://{$SITE}{uri}; reverse_proxy /b {$APP}; file_server;"
+                + " reverse_proxy /c a:{$PORT} {; header_up Authorization \"Bearer {env.TOKEN}\"; }; }");
+
+        assertThat(imported.reported(Verdict.UNSUPPORTED)).isEmpty();
+        assertThat(imported.result().yaml())
+                .doesNotContain("unset")
+                .contains(
+                        "!env \"${SITE}\":",
+                        "[!env \"www.${SITE}\"]",
+                        "email: !env \"${MAIL}\"",
+                        "root: !env \"${ROOT}\"",
+                        "!env \"https://${SITE}$${uri}\"",
+                        "[!env \"${APP}\"]",
+                        "[!env \"a:${PORT}\"]",
+                        "!env \"Bearer ${TOKEN}\"");
+    }
+
+    @Test
+    void aHostFromTheEnvironmentIsMatchedAtRunTime() throws IOException {
+        Imported imported =
+                translate("{$SITE}; @a host a.test; @b host b.test; respond @a 403; respond @b 404; respond a");
+
+        assertThat(imported.output()).contains("host: { regex: (?i)(?:a\\.test)", "status: 403");
+    }
+
+    @Test
+    void cloudflaresNetworksAreListed() throws IOException {
+        Imported imported =
+                translate("{; servers {; trusted_proxies cloudflare; client_ip_headers Cf-Connecting-Ip; }; };"
+                        + " :80; @a not client_ip ::1; abort @a");
+
+        assertThat(imported.result().isSuccess()).isTrue();
+        assertThat(imported.output()).contains("trusted-proxies: [173.245.48.0/20,", "client: [::1/128]");
+    }
+
+    @Test
+    void aSiteOnOneAddressOfASharedPortDropsOtherConnections() throws IOException {
+        Imported imported = translate("http://a.test {; bind 127.0.0.1; respond a; }; http://b.test {; respond b; }");
+
+        assertThat(imported.output())
+                .containsOnlyOnce("bind: ")
+                .containsOnlyOnce(
+                        "not: [{ text: { template: ${local-address}, regex: 127\\.0\\.0\\.1 } }] }, drop: true");
+    }
+
+    @Test
+    void valuesOfOneHeaderWhoseMatchersExcludeEachOtherNeedNoRoutes() throws IOException {
+        Imported imported = site("@a path *.css; @b not path *.css; header @a A a; header @b A b; reverse_proxy a:1");
+
+        assertThat(imported.output()).containsOnlyOnce("pool: a-1").contains("add: { a: a }", "add: { a: b }");
+    }
+
+    @Test
+    void negationsDoNotRepeatTheOtherRoutes() throws IOException {
+        Imported imported = site(
+                "@a {; not header A a; not header B b; not method POST; }; redir @a /a;" + " respond /b b; respond c");
+
+        assertThat(imported.output()).containsOnlyOnce("body: b").containsOnlyOnce("body: c");
     }
 
     @Test
@@ -353,7 +453,11 @@ final class CaddyImporterTest {
                 "(a) {; import a; }; :80; import a | Does a snippet or file import itself?",
                 "&(a) {; invoke a; }; :80; invoke a | a named route invokes itself",
                 ":80 {; }; http:// {; } | has the same address",
-                "{$UNSET} {; respond; } | has no site",
+                "(a) {; respond; } | has no site",
+                "{$UNSET}://a {; respond; } | Caddyfile:1: UNSET is not set",
+                ":80; import {$UNSET}/* | Caddyfile:2: import: UNSET is not set",
+                ":80; bind fd/3 | bind fd/3 (expected:",
+                ":80; @a remote_ip 300.1.1.1; abort @a | 300.1.1.1 (expected:",
                 "{\"apps\": {}} | Import the Caddyfile"
             })
     void rejectsAMalformedFileWithItsPlace(String text, String message) {

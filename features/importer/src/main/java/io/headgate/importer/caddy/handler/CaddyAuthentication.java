@@ -1,8 +1,11 @@
 package io.headgate.importer.caddy.handler;
 
+import io.headgate.configuration.yaml.ReservedHeaders;
+import io.headgate.configuration.yaml.TextRule;
 import io.headgate.importer.caddy.request.CaddyRequest;
 import io.headgate.importer.caddy.request.NoEquivalentException;
 import io.headgate.importer.caddy.request.PathFacts;
+import io.headgate.importer.caddy.request.UrlText;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
 import io.headgate.importer.header.HeaderEdit;
 import io.headgate.importer.output.OutputMap;
@@ -13,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Translates {@code basic_auth} and {@code forward_auth} into authenticators. {@link #basic} and {@link #forward}
@@ -120,7 +124,9 @@ final class CaddyAuthentication {
         CaddyRequest request = state.request();
         request.rewrite(uris.getLast().arg(0));
         OutputMap forward = OutputMap.of("pool", String.valueOf(route.get("pool")))
-                .put("path", request.path().plus(state.placeholders().template("{?query}")));
+                .put(
+                        "path",
+                        request.path().plus(UrlText.query(state.placeholders().template("{?query}"))));
         Optional.ofNullable(route.map("rewrite").get("host")).ifPresent(host -> forward.put("host", host));
         forward.map("request-headers").putAll(route.map("headers").map("request"));
         return forward;
@@ -134,6 +140,11 @@ final class CaddyAuthentication {
             option.children().forEach(line -> words.addAll(line.words()));
             for (String word : words) {
                 String[] names = word.toLowerCase(Locale.ROOT).split(">", 2);
+                if (!Stream.of(names)
+                        .allMatch(name ->
+                                TextRule.TOKEN.accepts(name) && !ReservedHeaders.isManagedInAnySpelling(name))) {
+                    throw new NoEquivalentException("Headgate cannot copy " + word + " from an auth service.");
+                }
                 copied.put(names[names.length - 1], names[0]);
             }
         }

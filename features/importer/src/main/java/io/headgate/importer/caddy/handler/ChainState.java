@@ -3,6 +3,7 @@ package io.headgate.importer.caddy.handler;
 import io.headgate.importer.caddy.request.CaddyPlaceholders;
 import io.headgate.importer.caddy.request.CaddyRequest;
 import io.headgate.importer.caddy.request.PendingMatcher;
+import io.headgate.importer.caddy.request.UrlText;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
 import io.headgate.importer.header.HeaderEdit;
 import io.headgate.importer.header.HeaderEditWriter;
@@ -15,6 +16,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The requests of one branch within a site's chain of handlers, and the filters that they have collected. */
@@ -28,6 +31,7 @@ final class ChainState {
 
     private ResponseHeaders responseHeaders = new ResponseHeaders();
     private final OutputMap filters = new OutputMap();
+    private @Nullable CaddyDirective templates;
 
     /** The headers of {@code forward_auth}: the service's names by those that the endpoint gets. */
     private final Map<String, String> copiedHeaders = new LinkedHashMap<>();
@@ -42,6 +46,7 @@ final class ChainState {
         copy.requestHeaders.addAll(requestHeaders);
         copy.responseHeaders = responseHeaders.copy();
         copy.filters.putAll(filters);
+        copy.templates = templates;
         copy.copiedHeaders.putAll(copiedHeaders);
         return copy;
     }
@@ -74,6 +79,15 @@ final class ChainState {
     /** Returns the keys, such as {@code compress}, that the route gets whatever its action. */
     OutputMap filters() {
         return filters;
+    }
+
+    /** Returns the directive {@code templates} that the response has to pass, if any. */
+    Optional<CaddyDirective> templates() {
+        return Optional.ofNullable(templates);
+    }
+
+    void useTemplates(CaddyDirective directive) {
+        templates = directive;
     }
 
     void changeRequestHeader(HeaderEdit change) {
@@ -133,20 +147,27 @@ final class ChainState {
     }
 
     /** Writes the changes to the request for an endpoint, other than its path. */
-    void writeRequest(List<HeaderEdit> before, List<HeaderEdit> after, OutputMap route) {
-        List<HeaderEdit> changes = new ArrayList<>(requestHeaders);
-        changes.addAll(before);
-        changes.addAll(after);
-        Optional<ValueTemplate> host = changes.stream()
+    void writeRequest(
+            List<HeaderEdit> before, List<HeaderEditWriter.Step> between, List<HeaderEdit> after, OutputMap route) {
+        List<HeaderEdit> first = new ArrayList<>(requestHeaders);
+        first.addAll(before);
+        Optional<ValueTemplate> host = Stream.concat(first.stream(), after.stream())
                 .filter(change -> change.name().equals("host") && change.hasValue())
                 .map(HeaderEdit::value)
                 .reduce((_, last) -> last);
         host.filter(value -> !value.equals(ValueTemplate.variable("authority")))
                 .ifPresent(value -> route.map("rewrite").put("host", value));
-        changes.removeIf(change -> change.name().equals("host"));
-        new HeaderEditWriter().add("request", changes).writeTo(route);
+        Predicate<HeaderEdit> isOther = change -> !change.name().equals("host");
+        new HeaderEditWriter()
+                .add("request", first.stream().filter(isOther).toList())
+                .add(between.stream()
+                        .filter(step -> requestHeaders.stream()
+                                .noneMatch(edit -> edit.covers(step.edit().name())))
+                        .toList())
+                .add("request", after.stream().filter(isOther).toList())
+                .writeTo(route);
         if (!request.query().equals(CaddyRequest.QUERY)) {
-            route.map("rewrite").put("query", request.query());
+            route.map("rewrite").put("query", UrlText.query(request.query()));
         }
     }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 final class EncodeDirective {
     private static final List<String> ENCODINGS = List.of("zstd", "br", "gzip");
     private static final int DEFAULT_MINIMUM_BYTES = 512;
+    private static final long MAX_MINIMUM_BYTES = 512 << 20;
 
     private EncodeDirective() {}
 
@@ -24,7 +25,8 @@ final class EncodeDirective {
                     encodings.add(option.name());
                     level(option, compress);
                 }
-                case "minimum_length" -> compress.put("min-size", CaddyValues.size(option));
+                case "minimum_length" ->
+                    compress.put("min-size", Math.min(CaddyValues.size(option), MAX_MINIMUM_BYTES));
                 case "match" ->
                     (option.args().isEmpty() ? option.children() : List.of(option.inner()))
                             .forEach(condition -> types(condition, compress));
@@ -55,7 +57,12 @@ final class EncodeDirective {
 
     private static void types(CaddyDirective condition, OutputMap compress) {
         if (condition.name().equals("header") && condition.arg(0).equalsIgnoreCase("content-type")) {
-            compress.add("types", condition.arg(1).replaceFirst("(?<=[^/])\\*$", ""));
+            String type = condition.arg(1).replaceFirst("(?<=[^/])\\*$|;.*", "");
+            if (type.matches("\\*|\\*\\+\\w+|[\\w.+-]+/(\\*|[\\w.+-]*\\w)")) {
+                compress.add("types", type);
+            } else {
+                condition.unsupported("compress.types takes media types, and the patterns text/*, *+json and *.");
+            }
         } else {
             condition.unsupported("Headgate selects the responses to compress by media type and size.");
         }

@@ -4,34 +4,42 @@ import io.headgate.importer.caddy.request.CaddyRequest;
 import io.headgate.importer.caddy.request.FileMatcher;
 import io.headgate.importer.caddy.request.NoEquivalentException;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
+import io.headgate.importer.caddy.syntax.CaddyValues;
 import io.headgate.importer.header.HeaderEdit;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
+import io.headgate.importer.source.UnsetVariables;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Translates one {@code file_server} for the requests of one branch. */
 final class FileServerDirective {
+
+    private static final List<String> ENCODINGS = List.of("br", "zstd", "gzip");
 
     private final CaddyDirective directive;
     private final ChainState state;
     private final SiteContext context;
     private final String root;
+    private final boolean hasFixedRoot;
+    private final FileMatcher file;
 
-    /** @throws NoEquivalentException if the root depends on the request */
+    /** @throws NoEquivalentException if the root depends on more than the host */
     FileServerDirective(CaddyDirective directive, ChainState state, SiteContext context) {
         this.context = context;
         this.directive = directive;
         this.state = state;
         directive.translated();
         List<CaddyDirective> roots = directive.children("root");
-        root = resolveEmptyPath(state.placeholders()
-                .literal(
-                        roots.isEmpty()
-                                ? state.request().root()
-                                : roots.getLast().arg(0)));
+        String configured =
+                roots.isEmpty() ? state.request().root() : roots.getLast().arg(0);
+        FileMatcher directory = state.request().below(configured, ValueTemplate.EMPTY);
+        hasFixedRoot = directory.path().equals(ValueTemplate.EMPTY);
+        root = hasFixedRoot ? resolveEmptyPath(directory.root()) : directory.root();
+        file = new FileMatcher(root, directory.path().plus(state.request().path()));
         if (!directive.children("fs").isEmpty()) {
             throw new NoEquivalentException("Headgate serves only the local file system.");
         }
@@ -56,54 +64,137 @@ final class FileServerDirective {
 
     /** Returns the file that the request names. */
     FileMatcher file() {
-        return new FileMatcher(root, state.request().path());
+        return file;
     }
 
     boolean passesThrough() {
         return !directive.children("pass_thru").isEmpty();
     }
 
-    /** Whether the request names a file in {@code hide}, or the Caddyfile, which Caddy always hides. */
+    /**
+     * Whether the request names a hidden file, and needs a route of its own. With {@code files.hide} alone, such a file
+     * would count as missing in the tests that come first.
+     */
     boolean hides() {
-        Path caddyfile = context.file();
-        Path base = caddyfile.resolveSibling(root).normalize();
-        List<String> hidden = new ArrayList<>(List.of(caddyfile.toString()));
-        directive.children("hide").forEach(hide -> hidden.addAll(hide.args()));
-        List<String> patterns = new ArrayList<>();
-        for (String each : hidden) {
-            String name = state.placeholders().literal(each);
-            Path file = caddyfile.resolveSibling(name).normalize();
-            if (name.contains("/")) {
-                if (file.startsWith(base)) {
-                    patterns.addAll(List.of("/" + base.relativize(file), "/" + base.relativize(file) + "/*"));
-                }
-            } else if (!name.startsWith(".")) {
-                // Headgate hides names that start with a dot anyway.
-                patterns.addAll(component(name));
+        if (!hasFixedRoot || !(passesThrough() || state.request().hasTestedFiles())) {
+            return false;
+        }
+        return state.request()
+                .pathMatches(hidden().stream()
+                        .flatMap(pattern -> asPathPatterns(pattern).stream())
+                        .toList());
+    }
+
+    /** Returns the patterns of a {@code path} matcher for an entry of {@code files.hide}, if there are any. */
+    private static List<String> asPathPatterns(String hidden) {
+        if (!hidden.matches("\\*?[^*?]+|[^*?/]+\\*")) {
+            return List.of();
+        }
+        String start = hidden.matches("[*/].*") ? hidden : "*/" + hidden;
+        return hidden.endsWith("*") ? List.of(start) : List.of(start, start + "/*");
+    }
+
+    /** Returns the value of {@code files.hide}. Caddy always hides the Caddyfile. */
+    private List<String> hidden() {
+        List<String> names = new ArrayList<>(List.of(
+                context.file().toString(),
+                Path.of(directive.entry().at().file()).toAbsolutePath().toString()));
+        directive
+                .children("hide")
+                .forEach(hide -> hide.args()
+                        .forEach(name -> names.add(state.placeholders().literal(name))));
+        return names.stream()
+                .filter(name -> !name.isEmpty())
+                .flatMap(name -> (name.contains("/") ? belowRoot(name) : Optional.of(name)).stream())
+                // Headgate hides the names that start with a dot anyway, except for this one.
+                .filter(pattern -> !pattern.matches("(.*/)?\\..*")
+                        || pattern.contains(".well-known")
+                        || matches(pattern, ".well-known"))
+                .map(FileServerDirective::checked)
+                .distinct()
+                .toList();
+    }
+
+    /** Converts a pattern for paths in the file system, unless it matches nothing in the root. */
+    private Optional<String> belowRoot(String pattern) {
+        List<String> hidden = segments(pattern);
+        List<String> base = segments(root);
+        if (!UnsetVariables.in(root).isEmpty()) {
+            // The root may turn out to be any directory.
+            return Optional.of(hidden.isEmpty() ? "*" : hidden.getLast());
+        }
+        for (int i = 0; i < Math.min(base.size(), hidden.size()); i++) {
+            if (!matches(hidden.get(i), base.get(i))) {
+                return Optional.empty();
             }
         }
-        return state.request().pathMatches(patterns);
+        return Optional.of(
+                hidden.size() <= base.size()
+                        ? "*"
+                        : "/" + String.join("/", hidden.subList(base.size(), hidden.size())));
     }
 
-    /** Returns the patterns for paths in which a segment matches a name. */
-    private static List<String> component(String name) {
-        if (!name.matches("\\*?[^*?\\[]+|[^*?\\[]+\\*")) {
-            throw new NoEquivalentException("The importer translates hide only with a star at one end of a name.");
+    private List<String> segments(String path) {
+        List<String> segments = new ArrayList<>();
+        for (String segment :
+                ((path.startsWith("/") ? "" : context.file().resolveSibling("") + "/") + path).split("/", -1)) {
+            if (segment.equals("..") && !segments.isEmpty()) {
+                segments.removeLast();
+            } else if (!segment.matches("\\.{0,2}")) {
+                segments.add(segment);
+            }
         }
-        String start = name.startsWith("*") ? name : "*/" + name;
-        return name.endsWith("*") ? List.of(start) : List.of(start, start + "/*");
+        return segments;
     }
 
-    /** Returns the index files that {@code hide} does not name. */
-    private List<String> visible(List<String> index) {
-        List<String> hidden = directive.children("hide").stream()
-                .flatMap(hide -> hide.args().stream())
-                .map(name -> WholeRegex.quote(name.substring(name.lastIndexOf('/') + 1))
-                        .replace("\\*", ".*"))
+    private static boolean matches(String pattern, String name) {
+        return name.matches(
+                WholeRegex.quote(checked(pattern)).replace("\\*", ".*").replace("\\?", "."));
+    }
+
+    private static String checked(String pattern) {
+        if (pattern.matches("(?s).*[\\[\\\\\\p{Cntrl}].*")) {
+            throw new NoEquivalentException("files.hide has only the wildcards * and ?.");
+        }
+        return pattern;
+    }
+
+    private static List<String> index(CaddyDirective option) {
+        List<String> names = option.args().stream()
+                .map(name -> name.replaceFirst("^\\.?/", ""))
+                .filter(name -> !name.isEmpty())
                 .toList();
-        return index.stream()
-                .filter(name -> hidden.stream().noneMatch(name::matches))
+        List<String> plain = names.stream()
+                .filter(name -> name.matches("(?!\\.\\.?$)[^/\\\\{\\p{Cntrl}]+"))
                 .toList();
+        if (!plain.equals(names)) {
+            option.unsupported("An index is the fixed name of a file, without a directory.");
+        }
+        return plain;
+    }
+
+    private static List<String> precompressed(CaddyDirective option) {
+        if (!ENCODINGS.containsAll(option.args())) {
+            throw option.invalid(option.args() + " (expected: br, zstd or gzip)");
+        }
+        return option.args().isEmpty() ? ENCODINGS : option.args();
+    }
+
+    /** Returns the status that replaces 200, unless the file is an error's page and has the status of that error. */
+    Optional<Integer> status() {
+        return directive.children("status").stream().reduce((_, last) -> last).flatMap(option -> {
+            int status = CaddyValues.number(option, state.placeholders().literal(option.arg(0)), 100, 599);
+            int error = state.request().errorStatus();
+            if (status == (error == 0 ? 200 : error)) {
+                return Optional.empty();
+            }
+            if (error != 0 || status < 400 || state.request().hasTestedFiles()) {
+                option.unsupported("To serve a file with another status, use error-pages.");
+                return Optional.empty();
+            }
+            option.entry().differs("The file is an error page, so every method gets it, not only GET and HEAD.");
+            return Optional.of(status);
+        });
     }
 
     /** Returns the route, without the path of the file. */
@@ -111,41 +202,36 @@ final class FileServerDirective {
         String absolute = context.absoluteRoot(root, directive);
         context.outsideLinks(absolute).ifPresent(directive.entry()::differs);
         OutputMap files = OutputMap.of("root", absolute)
-                .put("index", visible(List.of("index.html", "index.txt")))
+                .put("index", List.of("index.html", "index.txt"))
                 .put("no-index", 404)
                 .put("canonical-redirects", true)
                 .put("charset", "utf-8");
         for (CaddyDirective option : directive.children()) {
             switch (option.name()) {
-                case "root", "hide", "browse" -> {}
+                case "root", "hide", "browse", "status" -> {}
                 case "pass_thru" -> files.remove("no-index");
-                case "index" -> files.put("index", visible(option.args()));
-                case "precompressed" ->
-                    files.put("precompressed", option.args().isEmpty() ? List.of("br", "zstd", "gzip") : option.args());
+                case "index" -> files.put("index", index(option));
+                case "precompressed" -> files.put("precompressed", precompressed(option));
                 case "disable_canonical_uris" ->
                     option.entry().differs("Headgate redirects a directory to its URL with a slash.");
 
                 case "etag_file_extensions" ->
                     option.entry().differs("Headgate derives the ETag from the time and size.");
-                default -> option.unsupported("To serve a file with another status, use error-pages.");
+                default -> option.unsupported("See the keys of files.");
             }
         }
         if (directive.args().contains("browse") || !directive.children("browse").isEmpty()) {
-            addListing(files);
+            directive
+                    .entry()
+                    .differs("Listings are Headgate's own page, in HTML, without names that start with a dot.");
+            files.put("listing", true).remove("no-index");
+        }
+        List<String> hidden = hidden();
+        if (!hidden.isEmpty()) {
+            files.put("hide", hidden);
         }
         var vary = HeaderEdit.add("vary", ValueTemplate.literal("Accept-Encoding"));
         return state.fileRoute(directive, files.has("precompressed") ? List.of() : List.of(vary))
                 .put("files", files);
-    }
-
-    private void addListing(OutputMap files) {
-        if (directive.children("hide").stream()
-                .flatMap(hide -> hide.args().stream())
-                .anyMatch(name -> !name.matches("(.*/)?\\.[^/]+"))) {
-            directive.entry().unsupported("A listing would show the names in hide, so directories are not listed.");
-            return;
-        }
-        directive.entry().differs("Listings are Headgate's own page, in HTML, without names that start with a dot.");
-        files.put("listing", true).remove("no-index");
     }
 }

@@ -2,6 +2,7 @@ package io.headgate.importer.caddy.handler;
 
 import io.headgate.importer.caddy.request.CaddyMatchers;
 import io.headgate.importer.match.KnownText;
+import io.headgate.importer.source.UnsetVariables;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -68,6 +69,9 @@ final class HandlerIndex {
     List<SiteHandler> candidates(KnownText path, String host) {
         String start = path.start();
         Set<Integer> positions = new TreeSet<>(positionsByHost.getOrDefault(host, List.of()));
+        if (!UnsetVariables.in(host).isEmpty()) {
+            positionsByHost.values().forEach(positions::addAll);
+        }
         for (int length = 0; length <= start.length(); length++) {
             positions.addAll(positionsByStart.getOrDefault(start.substring(0, length), List.of()));
         }

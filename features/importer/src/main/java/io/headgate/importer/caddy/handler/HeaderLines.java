@@ -1,6 +1,7 @@
 package io.headgate.importer.caddy.handler;
 
 import io.headgate.configuration.yaml.ReservedHeaders;
+import io.headgate.configuration.yaml.TextRule;
 import io.headgate.importer.caddy.request.CaddyPlaceholders;
 import io.headgate.importer.caddy.request.NoEquivalentException;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
@@ -9,6 +10,7 @@ import io.headgate.importer.header.HeaderText;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
 import io.headgate.importer.tls.ClientAuthSettings;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +18,7 @@ import java.util.Optional;
 
 /** Reads the lines of {@code header}, {@code request_header}, {@code header_up} and {@code header_down}. Stateless. */
 final class HeaderLines {
+    private static final String GENERATED = "forwarded|x-forwarded-(for|host|port|proto)|x-real-ip|x-request-id";
     private static final String PREFIX_REMOVAL = "-[\\w.-]+\\*";
 
     /** The order in which Caddy makes the edits of one handler. */
@@ -27,6 +30,19 @@ final class HeaderLines {
             HeaderEdit.Kind.REPLACE);
 
     private HeaderLines() {}
+
+    /** Like {@link #read(List, CaddyPlaceholders)}, for a response. */
+    static List<HeaderEdit> readForResponse(List<CaddyDirective> lines, CaddyPlaceholders placeholders) {
+        List<CaddyDirective> editable = new ArrayList<>();
+        for (CaddyDirective line : lines) {
+            if (name(line).equals("host")) {
+                line.entry().unsupported("Headgate does not edit Host in a response.");
+            } else {
+                editable.add(line);
+            }
+        }
+        return read(editable, placeholders);
+    }
 
     /** Returns the edits of one handler in the order in which they apply. */
     static List<HeaderEdit> read(List<CaddyDirective> lines, CaddyPlaceholders placeholders) {
@@ -50,7 +66,13 @@ final class HeaderLines {
             line.entry().translated();
             return Optional.of(HeaderEdit.removePrefix(name.replace("*", "")));
         }
-        if (!name.matches("[\\w.-]+") || (isReplacement(line) && name.equals("host"))) {
+        if (isReplacement(line) && name.matches("\\*\\.\\w+")) {
+            line.entry()
+                    .unnecessary("Caddy takes " + name
+                            + " for the name of a header, not for a matcher, so nothing changes.");
+            return Optional.empty();
+        }
+        if (!name.matches("[\\w.-]{1,128}") || (isReplacement(line) && name.equals("host"))) {
             line.entry().unsupported("Headgate edits headers by name, and sets Host only as a whole.");
             return Optional.empty();
         }
@@ -59,14 +81,21 @@ final class HeaderLines {
             return Optional.of(HeaderEdit.remove(name));
         }
         try {
+            if (isReplacement(line) && name.matches(GENERATED)) {
+                throw new NoEquivalentException(
+                        "Headgate generates this header after all replacements. Set it as a whole.");
+            }
             if (isReplacement(line)) {
                 return Optional.of(replacement(name, line, placeholders));
             }
             String text = line.args().isEmpty() ? "" : line.arg(0);
             ValueTemplate value = placeholders.headerValue(
                     placeholders.escapeUndefined(text.replace('\n', ' ').strip()));
-            if (!HeaderText.isValue(value)) {
+            if (!HeaderText.isValue(value) || value.toString().length() > TextRule.FIELD_VALUE.maxLength()) {
                 throw new NoEquivalentException(HeaderText.ADVICE);
+            }
+            if (name.equals("host") && !isAuthority(value)) {
+                throw new NoEquivalentException("Headgate sends only a host name with an optional port as Host.");
             }
             if (text.contains("{port}") || text.contains("{http.request.port}")) {
                 line.entry().differs("The port is the listener's, or empty for 80 and 443. Caddy reads it from Host.");
@@ -80,6 +109,13 @@ final class HeaderLines {
             boolean keeps = line.name().startsWith("+") || (isReplacement(line) && name.matches("location|set-cookie"));
             return keeps ? Optional.empty() : Optional.of(HeaderEdit.remove(name));
         }
+    }
+
+    private static boolean isAuthority(ValueTemplate value) {
+        String text = value.replace(name -> ValueTemplate.literal(name.equals("port") ? "1" : "a"))
+                .text();
+        String host = text.replaceFirst(":[1-9]\\d{0,4}$", "");
+        return TextRule.HOST.accepts(host) || host.matches("\\[[\\p{XDigit}:.]+]");
     }
 
     private static String name(CaddyDirective line) {

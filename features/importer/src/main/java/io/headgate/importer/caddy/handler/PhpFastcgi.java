@@ -10,6 +10,7 @@ import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -39,7 +40,7 @@ final class PhpFastcgi {
         this.context = context;
         request = state.request();
         extension = option("split", ".php");
-        index = option("index", "index.php");
+        index = option("index", "index.php").replaceFirst("^/", "");
     }
 
     private String option(String name, String otherwise) {
@@ -68,6 +69,10 @@ final class PhpFastcgi {
             if (directive.children("split").stream()
                     .anyMatch(split -> split.args().size() > 1)) {
                 throw new NoEquivalentException("Headgate runs scripts with one extension on a route.");
+            }
+            if (!extension.matches("\\.[\\w.-]+") || !index.matches("[\\w-][\\w.-]*")) {
+                throw new NoEquivalentException(
+                        "Headgate needs an extension such as .php, and an index without a directory.");
             }
             return index.equals("off") || hasFixedScript() ? runIfScript() : search();
         } catch (NoEquivalentException e) {
@@ -123,6 +128,20 @@ final class PhpFastcgi {
     private boolean isScript() {
         if (hasOwnRoot() && request.hasOriginalPath()) {
             return request.pathMatchesRegex("script", "^(.*?(?i:" + WholeRegex.quote(extension) + "))(?:/.*)?$");
+        }
+        FileMatcher file = new FileMatcher(root(), request.path());
+        if (!hasFixedScript()
+                && request.isDecided(file)
+                && request.exists(file)
+                && file.path().parts().getLast() instanceof ValueTemplate.Literal(var end)
+                && end.matches(".*\\.\\w+")
+                && !end.toLowerCase(Locale.ROOT).endsWith(extension)) {
+            // Caddy would give PHP a directory as the script. Doing the same would triple the routes.
+            directive
+                    .entry()
+                    .differs("A file that try_files finds is served even if its directory's name ends in " + extension
+                            + ".");
+            return false;
         }
         return hasFixedScript() || request.pathMatches(List.of("*" + extension, "*" + extension + "/*"));
     }
@@ -215,6 +234,13 @@ final class PhpFastcgi {
                 .put("REDIRECT_STATUS", "")
                 .put("SERVER_ADDR", "");
         for (CaddyDirective variable : directive.children("env")) {
+            if (!variable.arg(0).matches("(?!CONTENT_LENGTH$)[\\w.-]{1,128}")) {
+                variable.unsupported("Headgate cannot set a variable of this name.");
+                continue;
+            }
+            if (variable.arg(0).equals("SCRIPT_FILENAME") && !cgi.has("if-missing")) {
+                cgi.put("if-missing", 404);
+            }
             ValueTemplate value = state.placeholders().template(variable.arg(1));
             cgi.map("variables").put(variable.arg(0), value);
             if (value.text().isEmpty()) {
@@ -226,8 +252,8 @@ final class PhpFastcgi {
             if (hasOwnRoot()) {
                 directive
                         .entry()
-                        .differs(
-                                "With a root of its own, links are not resolved. Reset PHP's opcache when one changes.");
+                        .differs("With a root of its own, links are not resolved."
+                                + " Reset PHP's opcache when one changes.");
             } else {
                 cgi.put("resolve-root", true);
             }

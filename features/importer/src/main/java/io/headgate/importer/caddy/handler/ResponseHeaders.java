@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * can, and becomes an entry of {@code headers.rules}, so that it does not double the routes. Confined to its run.
  */
 final class ResponseHeaders {
+    /** Bounds the comparisons between the matchers for one header, whose number is quadratic. */
+    private static final int MAX_COMPARED = 8;
+
     /**
      * The edits of one handler.
      *
@@ -37,6 +40,16 @@ final class ResponseHeaders {
             return edits.stream()
                     .anyMatch(edit -> other.edits.stream()
                             .anyMatch(each -> edit.covers(each.name()) || each.covers(edit.name())));
+        }
+
+        /** Whether a request may meet the matcher of this group and of another, in a list that has this one too. */
+        boolean competesWith(List<Group> groups) {
+            return groups.size() > MAX_COMPARED
+                    || groups.stream()
+                                    .filter(other ->
+                                            guard == null || other.guard == null || !guard.excludes(other.guard))
+                                    .count()
+                            > 1;
         }
 
         Group decided() {
@@ -81,21 +94,21 @@ final class ResponseHeaders {
         List<CaddyDirective> defaults =
                 lines.stream().filter(line -> line.name().startsWith("?")).toList();
         lines.removeIf(line -> line.name().matches("defer|match|\\?.*"));
-        var group = new Group(HeaderLines.read(lines, placeholders), guard, onResponse, /* isDefault= */ false);
+        var group =
+                new Group(HeaderLines.readForResponse(lines, placeholders), guard, onResponse, /* isDefault= */ false);
         if (isDeferred) {
             deferred.addFirst(group);
         } else {
             early.add(group);
             lines.stream()
-                    .filter(line -> line.args().size() > 1)
-                    .forEach(
-                            line -> line.entry()
-                                    .differs(
-                                            "Without defer or >, Caddy replaces nothing in an endpoint's header, so it is left out."));
+                    .filter(line -> line.args().size() > 1 && !line.name().startsWith("*."))
+                    .forEach(line -> line.entry()
+                            .differs("Without defer or >, Caddy replaces nothing in an endpoint's header,"
+                                    + " so it is left out."));
         }
         if (!defaults.isEmpty()) {
-            deferred.addFirst(
-                    new Group(HeaderLines.read(defaults, placeholders), guard, List.of(), /* isDefault= */ true));
+            deferred.addFirst(new Group(
+                    HeaderLines.readForResponse(defaults, placeholders), guard, List.of(), /* isDefault= */ true));
         }
     }
 
@@ -202,7 +215,7 @@ final class ResponseHeaders {
     /** Splits the branch by the matchers whose edits rules cannot express, and returns the groups that may apply. */
     private List<Group> decide(List<Group> groups, boolean hasEndpoint, boolean areEarly) {
         List<Group> possible = new ArrayList<>();
-        Map<String, Integer> uses = new HashMap<>();
+        Map<String, List<Group>> uses = new HashMap<>();
         for (Group group : groups) {
             List<OutputMap> cases = group.cases();
             if (!cases.isEmpty()) {
@@ -210,7 +223,8 @@ final class ResponseHeaders {
                 group.edits().stream()
                         .map(HeaderEdit::name)
                         .distinct()
-                        .forEach(name -> uses.merge(name, 1, Integer::sum));
+                        .forEach(name -> uses.computeIfAbsent(name, _ -> new ArrayList<>())
+                                .add(possible.getLast()));
             }
         }
         List<Group> defaults = deferred.stream().filter(Group::isDefault).toList();
@@ -222,7 +236,7 @@ final class ResponseHeaders {
                     || (areEarly
                             && group.edits().stream()
                                     .anyMatch(edit -> hasEndpoint
-                                            ? uses.getOrDefault(edit.name(), 0) > 1
+                                            ? group.competesWith(uses.getOrDefault(edit.name(), List.of()))
                                             : overridden.contains(edit.name())));
             PendingMatcher guard = group.guard();
             if (guard != null && !needsDecision) {

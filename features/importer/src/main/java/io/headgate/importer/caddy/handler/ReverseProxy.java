@@ -1,17 +1,19 @@
 package io.headgate.importer.caddy.handler;
 
 import io.headgate.importer.caddy.request.CaddyRequest;
+import io.headgate.importer.caddy.request.ClientSource;
 import io.headgate.importer.caddy.request.NoEquivalentException;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
 import io.headgate.importer.caddy.syntax.CaddyValues;
 import io.headgate.importer.header.HeaderEdit;
-import io.headgate.importer.header.HeaderText;
+import io.headgate.importer.header.HeaderEditWriter;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
-import io.headgate.importer.output.Units;
 import io.headgate.importer.output.ValueTemplate;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Translates the part of {@code reverse_proxy} that belongs to a route. {@link UpstreamPool} has the rest. */
 final class ReverseProxy {
@@ -24,8 +26,7 @@ final class ReverseProxy {
         try {
             OutputMap route = forward(directive, state, context, /* isFastCgi= */ false);
             if (!state.request().path().equals(CaddyRequest.PATH)) {
-                route.map("rewrite")
-                        .put("path", HeaderText.percentEncoded(state.request().path()));
+                route.map("rewrite").put("path", state.request().path());
             }
             return ChainOutcome.of(route);
         } catch (NoEquivalentException e) {
@@ -56,6 +57,7 @@ final class ReverseProxy {
         }
         List<CaddyDirective> up = new ArrayList<>();
         List<CaddyDirective> down = new ArrayList<>();
+        List<String> trusted = new ArrayList<>();
         OutputMap settings = OutputMap.of("per-try-timeout", pool.responseTimeout());
         if (!isFastCgi) {
             settings.put("tunnel-timeout", "none");
@@ -72,35 +74,60 @@ final class ReverseProxy {
                 case "header_up" -> up.add(withUpstream(option.inner(), pool));
                 case "header_down" -> down.add(withUpstream(option.inner(), pool));
                 case "trusted_proxies" ->
-                    reportTrust(option, directive, state.request().origin());
+                    trusted.addAll(
+                            trustedNetworks(option, directive, state.request().origin()));
                 default -> setting(option, pool, settings);
             }
         }
         OutputMap route = OutputMap.of("pool", context.pool(pool.name(), pool.settings()))
                 .putAll(settings)
-                .putAll(state.proxyRoute(directive, HeaderLines.read(down, state.placeholders())));
-        state.writeRequest(defaults, HeaderLines.read(up, state.placeholders()), route);
+                .putAll(state.proxyRoute(directive, HeaderLines.readForResponse(down, state.placeholders())));
+        state.writeRequest(defaults, keptHeaders(trusted), HeaderLines.read(up, state.placeholders()), route);
         return route;
     }
 
-    private static void reportTrust(CaddyDirective option, CaddyDirective directive, CaddyRequest.Origin origin) {
-        if (origin.client() == CaddyRequest.ClientSource.TRUSTED_PROXIES) {
+    /** Returns the networks whose forwarding headers the route itself has to keep. */
+    private static List<String> trustedNetworks(
+            CaddyDirective option, CaddyDirective directive, CaddyRequest.Origin origin) {
+        if (!origin.client().equals(ClientSource.CONNECTION)) {
             option.entry().differs("The listener's trusted-proxies apply, also to the client's address in the log.");
         } else if (directive.name().equals("forward_auth")) {
             option.entry()
-                    .differs(
-                            "The auth service gets no X-Forwarded headers of these proxies. Set the listener's trusted-proxies for that.");
+                    .differs("The auth service gets no X-Forwarded headers of these proxies. Set the listener's"
+                            + " trusted-proxies for that.");
         } else {
-            option.unsupported("Headgate trusts proxies for a whole listener, also for its conditions on clients."
-                    + " Set trusted-proxies there.");
+            option.entry()
+                    .differs("Header rules keep X-Forwarded-For, -Proto and -Host of these proxies. To keep their"
+                            + " other forwarding headers, set the listener's trusted-proxies.");
+            return CaddyValues.networks(option, option.args());
         }
+        return List.of();
+    }
+
+    private static List<HeaderEditWriter.Step> keptHeaders(List<String> networks) {
+        if (networks.isEmpty()) {
+            return List.of();
+        }
+        return Stream.of("x-forwarded-for", "x-forwarded-proto", "x-forwarded-host")
+                .map(name -> {
+                    ValueTemplate sent = ValueTemplate.variable("header." + name);
+                    OutputMap match = OutputMap.of("client", networks)
+                            .put(
+                                    "text",
+                                    OutputMap.of("template", sent.toString()).put("regex", ".+"));
+                    ValueTemplate value =
+                            name.endsWith("-for") ? sent.plus(", ").plus(ValueTemplate.variable("peer")) : sent;
+                    return new HeaderEditWriter.Step("request", match, HeaderEdit.set(name, value));
+                })
+                .toList();
     }
 
     private static CaddyDirective withUpstream(CaddyDirective line, UpstreamPool pool) {
         List<String> values = line.args().stream()
                 .map(value -> value.contains("upstream")
                         ? value.replaceAll(
-                                        "\\{(upstream_|(rp|http.reverse_proxy).upstream.)hostport}", pool.authority())
+                                        "\\{(upstream_hostport|(rp|http.reverse_proxy).upstream.(hostport|address))}",
+                                        pool.authority())
                                 .replaceAll("\\{(rp|http.reverse_proxy).upstream.host}", pool.host())
                         : value)
                 .toList();
@@ -126,8 +153,9 @@ final class ReverseProxy {
                 option.entry().differs("Headgate retries at once, on another endpoint. See the route key retries.");
             case "stream_timeout" -> {
                 option.entry().differs("Headgate limits the time for which a stream is idle.");
-                route.put("tunnel-timeout", Units.timeout(CaddyValues.duration(option)));
+                route.put("tunnel-timeout", CaddyValues.timeout(option, Duration.ofMillis(1)));
             }
+            case "verbose_logs" -> option.unnecessary("It adds to Caddy's debug log.");
             case "stream_close_delay" -> option.entry().differs("A reload leaves streams open.");
             default -> pool.apply(option);
         }

@@ -12,6 +12,9 @@ import java.util.Map;
 
 /** Writes the routes of one host, and names the internal routes that they redirect to. Used for one host. */
 public final class RouteWriter {
+    /** Keeps a route readable, and the cost of joining linear. */
+    private static final int MAX_JOINED_PATHS = 16;
+
     private final List<OutputMap> routes = new ArrayList<>();
     private final List<OutputMap> internalRoutes = new ArrayList<>();
     private final Map<OutputMap, String> internalNames = new HashMap<>();
@@ -29,8 +32,26 @@ public final class RouteWriter {
             }
             route.putAll(each.body().copy());
             nameTargets(route, each);
-            routes.add(route);
+            if (routes.isEmpty() || PathFacts.usesGroups(each.body()) || !join(routes.getLast(), route)) {
+                routes.add(route);
+            }
         }
+    }
+
+    /** Adds a route's path to the route before it, if they differ in nothing else. */
+    private static boolean join(OutputMap previous, OutputMap route) {
+        if (!(route.get("match") instanceof OutputMap match && match.get("path") instanceof OutputMap path)
+                || !(previous.get("match") instanceof OutputMap earlier && earlier.has("path"))
+                || (earlier.get("path") instanceof List<?> paths && paths.size() >= MAX_JOINED_PATHS)
+                || !earlier.copy().remove("path").equals(match.copy().remove("path"))
+                || !previous.copy().remove("match").equals(route.copy().remove("match"))) {
+            return false;
+        }
+        if (earlier.get("path") instanceof OutputMap first) {
+            earlier.put("path", List.of(first));
+        }
+        earlier.add("path", path);
+        return true;
     }
 
     /** Writes the routes, and moves what they all have in common to the host. */

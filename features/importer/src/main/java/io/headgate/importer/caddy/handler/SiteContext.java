@@ -4,6 +4,7 @@ import io.headgate.importer.caddy.syntax.CaddyDirective;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.source.OutsideLinks;
+import io.headgate.importer.source.UnsetVariables;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -15,6 +16,7 @@ public final class SiteContext {
     private final Path file;
     private final DirectiveOrder order;
     private final OutputConfig output;
+    private final UnsetVariables unset;
     private final Map<String, List<SiteHandler>> namedRoutes = new HashMap<>();
     private final Map<OutputMap, String> pools = new HashMap<>();
 
@@ -23,7 +25,13 @@ public final class SiteContext {
     private final List<CaddyDirective> globalLogs;
 
     /** @param globalLogs the global options {@code log}, which need not have been read yet */
-    public SiteContext(Path file, DirectiveOrder order, List<CaddyDirective> globalLogs, OutputConfig output) {
+    public SiteContext(
+            Path file,
+            DirectiveOrder order,
+            List<CaddyDirective> globalLogs,
+            UnsetVariables unset,
+            OutputConfig output) {
+        this.unset = unset;
         this.globalLogs = globalLogs;
         this.file = file.toAbsolutePath().normalize();
         this.order = order;
@@ -60,6 +68,11 @@ public final class SiteContext {
         return absolute;
     }
 
+    /** Returns an address as the stem of a generated name, which cannot come from the environment. */
+    public String named(String address) {
+        return unset.named(address);
+    }
+
     DirectiveOrder order() {
         return order;
     }
@@ -77,7 +90,7 @@ public final class SiteContext {
 
     /** Returns the name of the pool with these settings, which is added if it is new. */
     String pool(String preferredName, OutputMap pool) {
-        return pools.computeIfAbsent(pool, _ -> output.addPool(preferredName, pool));
+        return pools.computeIfAbsent(pool, _ -> output.addPool(named(preferredName), pool));
     }
 
     /** Returns the name of a limit, which is added if it is new. */

@@ -191,7 +191,8 @@ final class SiteDefaults {
     private static boolean replacesOnly503(OutputMap route) {
         return !(route.get("error-pages") instanceof List<?> pages)
                 || pages.stream()
-                        .allMatch(page ->
-                                page instanceof OutputMap map && List.of(503L).equals(map.get("status")));
+                        .allMatch(page -> page instanceof OutputMap map
+                                && List.of(503L).equals(map.get("status"))
+                                && !map.has("from-endpoints"));
     }
 }

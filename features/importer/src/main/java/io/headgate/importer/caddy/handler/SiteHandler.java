@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param directive without the argument that names its matcher
  * @param matcher the definition of the matcher; null if it applies to every request
- * @param block the handlers in a {@code handle}, {@code route} or the like, in the order in which they run
+ * @param block the handlers in a {@code handle}, {@code route} or the like, in the order in which they run; for a
+ *     {@code reverse_proxy}, one for each {@code handle_response}
  * @param index present if this handler only stands for those in {@code block}
  */
 record SiteHandler(
@@ -31,6 +32,7 @@ record SiteHandler(
     private static final Set<String> PERMISSIVE = Set.of(
             "header",
             "encode",
+            "cache",
             "push",
             "log_append",
             "log_skip",
@@ -63,6 +65,11 @@ record SiteHandler(
     private static SiteHandler read(
             CaddyDirective directive, Map<String, CaddyDirective> matchers, DirectiveOrder order) {
         List<SiteHandler> block = CONTAINERS.contains(directive.name()) ? of(directive, matchers, order) : List.of();
+        if (directive.name().equals("reverse_proxy")) {
+            block = directive.children("handle_response").stream()
+                    .map(each -> new SiteHandler(each, null, of(each, matchers, order), null))
+                    .toList();
+        }
         if (!hasMatcher(directive)) {
             return new SiteHandler(directive, null, block, null);
         }

@@ -13,12 +13,12 @@ final class SiteLogs {
     static final String KEY = "access-log";
 
     /** The fields of Caddy's access log that Headgate has, so that filters and parsers for it keep working. */
-    private static final String FORMAT =
-            "{'level':'info','ts':${time},'logger':'http.log.access','msg':'handled request',"
-                    + "'request':{'remote_ip':'${peer}','client_ip':'${client}','proto':'${protocol}','method':'${method}',"
-                    + "'host':'${authority}','uri':'${uri}','headers':{'User-Agent':['${header.user-agent}'],"
-                    + "'Referer':['${header.referer}']}},'bytes_read':${request-bytes},'user_id':'${auth.user}',"
-                    + "'duration':${duration},'size':${response-bytes},'status':${status}}";
+    private static final String FORMAT = "{'level':'info','ts':${time},'logger':'http.log.access',"
+            + "'msg':'handled request',"
+            + "'request':{'remote_ip':'${peer}','client_ip':'${client}','proto':'${protocol}','method':'${method}',"
+            + "'host':'${authority}','uri':'${uri}','headers':{'User-Agent':['${header.user-agent}'],"
+            + "'Referer':['${header.referer}']}},'bytes_read':${request-bytes},'user_id':'${auth.user}',"
+            + "'duration':${duration},'size':${response-bytes},'status':${status}}";
 
     private SiteLogs() {}
 
@@ -53,9 +53,10 @@ final class SiteLogs {
                 }
                 case "format" -> format = format(option);
                 case "level" -> {
-                    if (!option.arg(0).matches("(?i)debug|info|warn|error")) {
+                    String level = option.args().isEmpty() ? "info" : option.arg(0);
+                    if (!level.matches("(?i)debug|info|warn|error")) {
                         return Optional.empty();
-                    } else if (option.arg(0).matches("(?i)warn|error")) {
+                    } else if (level.matches("(?i)warn|error")) {
                         var errors = new OutputTable(ValueTemplate.variable("status"))
                                 .pattern("5..", ValueTemplate.literal("1"));
                         result.put("if", context.output().addMap("server-error", errors.build()));

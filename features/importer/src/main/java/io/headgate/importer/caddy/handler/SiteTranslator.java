@@ -16,9 +16,11 @@ import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.Units;
 import io.headgate.importer.source.SourceException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -39,13 +41,23 @@ public final class SiteTranslator {
     /** Each independent matcher on a directive that does not end the request can double the routes. */
     private static final int MAX_ROUTES = 2_048;
 
+    /** A higher limit is as good as none. */
+    private static final long MAX_BODY_BYTES = 1_000_000_000_000L;
+
+    /** The largest size that Headgate accepts without a unit. */
+    private static final long MAX_PLAIN_BYTES = 999_999_999;
+
+    private static final long KIB = 1_024;
+
     /** Bounds the recursion over file tests, authentication, and named routes that invoke themselves. */
     private static final int MAX_DEPTH = 128;
 
     /** The directives, matchers and lines of {@code header} in which a placeholder can be looked up at run time. */
-    private static final Pattern TAKES_TEMPLATES = Pattern.compile(
-            "(?s)(map|(request_)?header(_up|_down)?|redir|respond|body|env|expression|vars_regexp|not|[@+>?A-Z]\\S*) .*|vars \\{.*");
+    private static final Pattern TAKES_TEMPLATES =
+            Pattern.compile("(?s)(map|(request_)?header(_up|_down)?|redir|respond|body|env"
+                    + "|expression|vars_regexp|not|[@+>?A-Z]\\S*) .*|vars \\{.*");
 
+    private static final String TEMPLATES_ADVICE = "Headgate would serve the templates' source.";
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{[\\w.-]+}");
 
     private final CaddyDirective site;
@@ -214,6 +226,11 @@ public final class SiteTranslator {
     /** Runs a handler whose matcher matches, and returns the outcome if it ends the chain. */
     private Optional<ChainOutcome> apply(Step step, ChainState state, int forks) {
         CaddyDirective directive = step.handler().directive();
+        Optional<CaddyDirective> templates = state.templates();
+        if (templates.isPresent()
+                && directive.name().matches("respond|file_server|reverse_proxy|php_fastcgi|metrics")) {
+            return Optional.of(withTemplates(directive, templates.get(), state));
+        }
         return switch (directive.name()) {
             case "respond" -> Optional.of(ChainOutcome.of(StaticResponses.respond(directive, state)));
             case "redir" -> Optional.of(ChainOutcome.of(StaticResponses.redirect(directive, state)));
@@ -227,7 +244,7 @@ public final class SiteTranslator {
             }
             case "try_files" -> PathRewrites.tryFiles(directive, state).map(status -> fail(status, state));
             case "file_server" -> fileServer(directive, state);
-            case "reverse_proxy" -> Optional.of(guarded(ReverseProxy.translate(directive, state, context), state));
+            case "reverse_proxy" -> Optional.of(reverseProxy(step, state, forks));
             case "php_fastcgi" ->
                 new PhpFastcgi(directive, state, context, this::routesLikeDirectory)
                         .translate()
@@ -249,6 +266,56 @@ public final class SiteTranslator {
                 yield Optional.empty();
             }
         };
+    }
+
+    /** Only a fixed body is known at import time. */
+    private static ChainOutcome withTemplates(CaddyDirective directive, CaddyDirective templates, ChainState state) {
+        if (!directive.name().equals("respond") || !directive.children().isEmpty()) {
+            return deny(templates, TEMPLATES_ADVICE);
+        }
+        List<String> args = directive.args().stream()
+                .flatMap(arg -> GoTemplates.asPlaceholders(arg).stream())
+                .toList();
+        if (args.size() < directive.args().size()) {
+            return deny(templates, TEMPLATES_ADVICE);
+        }
+        OutputMap route =
+                StaticResponses.respond(new CaddyDirective("respond", args, List.of(), directive.entry()), state);
+        Object type = route.map("respond").get("content-type");
+        boolean isTemplate = type == null || type.toString().matches("text/(html|plain|markdown).*");
+        return ChainOutcome.of(isTemplate ? route : StaticResponses.respond(directive, state));
+    }
+
+    private ChainOutcome reverseProxy(Step step, ChainState state, int forks) {
+        List<ResponseHandler> replacing =
+                state.request().errorStatus() == 0 ? ResponseHandler.of(step.handler()) : List.of();
+        CaddyDirective directive =
+                ResponseHandler.without(replacing, step.handler().directive());
+        if (replacing.isEmpty()) {
+            return guarded(ReverseProxy.translate(directive, state, context), state);
+        }
+        ChainOutcome outcome = guarded(ReverseProxy.translate(directive, state.copy(), context), state);
+        for (ResponseHandler each : outcome.body().has("pool") ? replacing : List.<ResponseHandler>of()) {
+            Map<OutputMap, List<Object>> statusesByPage = new LinkedHashMap<>();
+            for (Object status : each.statuses()) {
+                ChainState branch = state.copy();
+                if (status instanceof Integer) {
+                    branch.request().variables().put("rp.status_code", status.toString());
+                }
+                branch.enter(each.handler().block(), step.depth() + 1);
+                statusesByPage
+                        .computeIfAbsent(run(branch, forks + 1).route(), _ -> new ArrayList<>())
+                        .add(status);
+            }
+            statusesByPage.forEach((page, statuses) -> outcome.body()
+                    .add(
+                            "error-pages",
+                            OutputMap.of("status", statuses)
+                                    .put("from-endpoints", true)
+                                    .put("internal-redirect", ChainOutcome.target(page))
+                                    .put("as", "target")));
+        }
+        return outcome;
     }
 
     /** Runs the rest of the chain, and counts the request once before all of it. */
@@ -317,6 +384,9 @@ public final class SiteTranslator {
             case "rewrite" -> {
                 directive.translated();
                 request.rewrite(directive.arg(0));
+                if (directive.arg(0).matches("[^?]*(//|(^|/)\\.\\.?(/|\\?|$)).*")) {
+                    directive.entry().differs("An endpoint gets the path without its empty and dot segments.");
+                }
             }
             case "uri" -> PathRewrites.uri(directive, request);
             case "header" -> state.changeResponseHeaders(directive, /* guard= */ null);
@@ -345,7 +415,15 @@ public final class SiteTranslator {
                         /* isRunTime= */ Collections.disjoint(
                                 directive.shifted().args(), fixedPlaceholders));
             }
-            case "templates" -> throw new NoEquivalentException("Headgate would serve the templates' source.");
+            case "templates" -> {
+                if (!directive.children().isEmpty()) {
+                    throw new NoEquivalentException(TEMPLATES_ADVICE);
+                }
+                directive.translated();
+                state.useTemplates(directive);
+            }
+            case "cache" ->
+                directive.unsupported("Headgate has no response cache. Every request reaches the endpoint.");
             default ->
                 throw new NoEquivalentException("Headgate has no equivalent of " + directive.name()
                         + ". If it does not restrict access, remove it and import again.");
@@ -389,8 +467,13 @@ public final class SiteTranslator {
         for (CaddyDirective option : directive.children()) {
             if (!option.name().equals("max_size")) {
                 option.unsupported("Headgate only limits the size. The listener's timeouts.body limits pauses.");
-            } else if (CaddyValues.size(option) > 0) {
-                state.filters().put("max-body", Units.size(CaddyValues.size(option)));
+            } else if (CaddyValues.size(option) > 0 && CaddyValues.size(option) <= MAX_BODY_BYTES) {
+                long size = CaddyValues.size(option);
+                if (size > MAX_PLAIN_BYTES && size % KIB != 0) {
+                    option.entry().differs("The limit is rounded down to whole KiB.");
+                    size -= size % KIB;
+                }
+                state.filters().put("max-body", Units.size(size));
             }
         }
     }
@@ -409,6 +492,15 @@ public final class SiteTranslator {
                 }
             }
             OutputMap route = server.route();
+            Optional<Integer> replaced = server.status();
+            if (replaced.isPresent()) {
+                OutputMap page =
+                        ChainOutcome.target(ChainOutcome.needing(file, route).route());
+                return Optional.of(ChainOutcome.of(StaticResponses.empty(new OutputMap(), replaced.get())
+                        .add(
+                                "error-pages",
+                                OutputMap.of("status", replaced.get()).put("internal-redirect", page))));
+            }
             if (!errorHandlers.isEmpty()) {
                 List.of(404, 405).forEach(status -> addErrorPage(route, List.of(status), status, state));
             }

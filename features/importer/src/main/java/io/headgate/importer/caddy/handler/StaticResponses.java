@@ -6,10 +6,13 @@ import io.headgate.importer.caddy.syntax.CaddyValues;
 import io.headgate.importer.header.HeaderText;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.List;
 
 /** Translates {@code respond}, {@code redir} and {@code error}. Stateless. */
 final class StaticResponses {
+    private static final int MAX_BODY_LENGTH = 65_536;
     private static final String STATUS = "\\d{3}";
 
     private StaticResponses() {}
@@ -58,8 +61,12 @@ final class StaticResponses {
             directive.entry().unsupported(e.advice() + " The placeholders are sent as text.");
         }
         OutputMap route = state.route(directive);
-        if (text.equals(ValueTemplate.EMPTY) || status == 204 || status == 304) {
+        if (text.equals(ValueTemplate.EMPTY) || status == 204 || status == 205 || status == 304) {
             return empty(route, status);
+        }
+        if (text.toString().length() > MAX_BODY_LENGTH) {
+            directive.unsupported("A body has at most " + MAX_BODY_LENGTH + " characters. Serve it from a file.");
+            return notTranslated(directive);
         }
         OutputMap respond = OutputMap.of("status", status).put("body", text);
         OutputMap set = route.map("headers").map("response").map("set");
@@ -87,7 +94,9 @@ final class StaticResponses {
         try {
             ValueTemplate location =
                     HeaderText.location(state.placeholders().template(directive.arg(0)), directive.entry());
-            if (HeaderText.needsPlainHeader(location) || !location.toString().matches("(?s)(https?://|/|\\$\\{).*")) {
+            if (HeaderText.needsPlainHeader(location)
+                    || !isWellFormed(location)
+                    || !location.toString().matches("(?s)(https?://|/|\\$\\{).*")) {
                 OutputMap route = empty(state.route(directive), status);
                 route.map("headers").map("response").map("set").put("location", location);
                 return route;
@@ -101,6 +110,19 @@ final class StaticResponses {
         } catch (NoEquivalentException e) {
             directive.unsupported(e.advice());
             return notTranslated(directive);
+        }
+    }
+
+    /** Whether {@code redirect.location} accepts the escapes of a URL, and its host and port. */
+    private static boolean isWellFormed(ValueTemplate location) {
+        if (!location.isLiteral()) {
+            return !location.toString().matches("(?s)//.*|.*%(?!\\p{XDigit}{2}).*");
+        }
+        try {
+            var uri = new URI(location.text());
+            return uri.isAbsolute() ? uri.getHost() != null : !location.text().startsWith("//");
+        } catch (URISyntaxException _) {
+            return false;
         }
     }
 }

@@ -1,13 +1,14 @@
 package io.headgate.importer.caddy.handler;
 
+import io.headgate.configuration.yaml.TextRule;
 import io.headgate.importer.caddy.request.CaddyPlaceholders;
 import io.headgate.importer.caddy.request.NoEquivalentException;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
 import io.headgate.importer.caddy.syntax.CaddyValues;
 import io.headgate.importer.output.OutputMap;
-import io.headgate.importer.output.Units;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -25,16 +26,14 @@ final class UpstreamPool {
     private static final int MAX_PORT_RANGE = 256;
     private static final int MAX_BACKUP_LEVEL = 8;
     private static final int LISTENER_CONNECTIONS = 10_000;
-    private static final Duration MAX_CHECK_INTERVAL = Duration.ofHours(1);
+    private static final Duration MIN_TIMEOUT = Duration.ofMillis(10);
 
     private final CaddyDirective directive;
     private final CaddyPlaceholders placeholders;
     private final OutputMap pool;
     private final List<String> addresses = new ArrayList<>();
     private final List<OutputMap> endpointSettings = new ArrayList<>();
-    private final OutputMap health = new OutputMap();
-    private Duration checkInterval = Duration.ofSeconds(30);
-    private Duration checkTimeout = Duration.ofSeconds(5);
+    private final HealthOptions health = new HealthOptions();
     private String responseTimeout = "none";
     private boolean isService;
 
@@ -56,7 +55,10 @@ final class UpstreamPool {
             if (!transport.arg(0).equals("http")) {
                 throw new NoEquivalentException("The importer translates the transport http, and php_fastcgi.");
             }
-            transport.children().forEach(this::transport);
+            // The PROXY header depends on the protocol, which a later option may set.
+            transport.children().stream()
+                    .sorted(Comparator.comparing(option -> option.name().equals("proxy_protocol")))
+                    .forEach(this::transport);
         }
         directive.children("read_timeout").forEach(this::transport);
         if (addresses.size() > 1 || isService) {
@@ -73,13 +75,17 @@ final class UpstreamPool {
             add("unix:" + socket.group(2));
         } else if (address.matches() && !text.isEmpty()) {
             String scheme = Objects.requireNonNullElse(address.group(1), "");
+            String host = address.group(2).toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
+            if (!TextRule.HOST.accepts(host) && !host.matches("|\\[[\\p{XDigit}:.]+]")) {
+                throw new NoEquivalentException("An endpoint needs a DNS name, or an IP address without a zone.");
+            }
             String port = Objects.requireNonNullElse(address.group(3), scheme.equals("https") ? "443" : "80");
             int first = CaddyValues.number(directive, port, 1, 65_535);
             int last = CaddyValues.number(
                     directive, Objects.requireNonNullElse(address.group(4), port), first, first + MAX_PORT_RANGE);
             scheme(scheme.isEmpty() && first == 443 ? "https" : scheme);
             for (int each = first; each <= last; each++) {
-                add((address.group(2).isEmpty() ? "localhost" : address.group(2)) + ":" + each);
+                add((host.isEmpty() ? "localhost" : address.group(2).toLowerCase(Locale.ROOT)) + ":" + each);
             }
         } else {
             throw directive.invalid(text + " (expected: an upstream such as app:8080, without a path)");
@@ -164,7 +170,13 @@ final class UpstreamPool {
                     option.unsupported("A pool's client certificate comes from files. Set its tls.cert and tls.key.");
                 }
             }
-            case "tls_server_name" -> tls().put("server-name", placeholders.literal(option.arg(0)));
+            case "tls_server_name" -> {
+                String name = placeholders.literal(option.arg(0));
+                if (!TextRule.HOST.accepts(name)) {
+                    throw new NoEquivalentException("A pool's tls.server-name must be a DNS name.");
+                }
+                tls().put("server-name", name);
+            }
             case "tls_trusted_ca_certs", "tls_trust_pool" -> {
                 CaddyDirective files = option.name().equals("tls_trust_pool") ? option.shifted() : option;
                 if (files.args().size() != 1) {
@@ -178,12 +190,18 @@ final class UpstreamPool {
                 }
             }
             case "dial_timeout" -> pool.map("timeouts").put("connect", timeout(option));
-            case "response_header_timeout", "read_timeout" -> responseTimeout = timeout(option);
+            case "response_header_timeout" -> responseTimeout = timeout(option);
+            case "read_timeout" -> {
+                pool.map("timeouts").put("read", timeout(option));
+                if (directive.tree().noneMatch(each -> each.name().equals("response_header_timeout"))) {
+                    responseTimeout = timeout(option);
+                }
+            }
             case "keepalive" -> {
                 if (option.arg(0).equals("off")) {
                     option.unsupported("Headgate reuses connections. Lower the pool's timeouts.idle instead.");
                 } else {
-                    pool.map("timeouts").put("idle", timeout(option));
+                    pool.map("timeouts").put("idle", CaddyValues.timeout(option, Duration.ofSeconds(1)));
                 }
             }
             case "proxy_protocol" -> {
@@ -210,8 +228,7 @@ final class UpstreamPool {
     }
 
     private static String timeout(CaddyDirective option) {
-        Duration duration = CaddyValues.duration(option);
-        return duration.isZero() ? "none" : Units.timeout(duration);
+        return CaddyValues.timeout(option, MIN_TIMEOUT);
     }
 
     private void limit(String key, CaddyDirective option) {
@@ -227,40 +244,21 @@ final class UpstreamPool {
             case "to", "dynamic", "transport", "read_timeout" -> {}
             case "dial_timeout", "write_timeout" -> transport(option);
             case "lb_policy" -> policy(option);
-            case "health_uri", "health_path" ->
-                health.put("http", option.arg(0).startsWith("/") ? option.arg(0) : "/" + option.arg(0));
-            case "health_port" -> health.put("port", CaddyValues.number(option, option.arg(0), 1, 65_535));
-            case "health_method" -> health.put("method", option.arg(0).toUpperCase(Locale.ROOT));
-            case "health_interval" -> checkInterval = CaddyValues.duration(option);
-            case "health_timeout" -> checkTimeout = CaddyValues.duration(option);
-            case "health_status" -> health.put("status", option.arg(0).replaceFirst("^(\\d)xx$", "$100-$199"));
-            case "health_passes" -> health.put("healthy", CaddyValues.number(option, option.arg(0), 1, 100));
-            case "health_fails" -> health.put("unhealthy", CaddyValues.number(option, option.arg(0), 1, 100));
-            case "health_body" -> {
-                if (option.arg(0).equals(option.arg(0).replaceAll("[\\\\\\[(*+?^$|]", ""))) {
-                    health.put("body", option.arg(0));
-                } else {
-                    option.unsupported("health.body is plain text, not a regular expression.");
-                }
-            }
-            case "health_headers" -> option.children().forEach(this::healthHeader);
             case "unhealthy_request_count" -> limit("requests", option);
             case "fail_duration", "max_fails", "unhealthy_status", "unhealthy_latency" ->
                 option.entry()
                         .differs("Headgate ejects endpoints after consecutive failures. See the pool key ejection.");
-            default -> option.unsupported("Headgate has no equivalent.");
-        }
-    }
-
-    private void healthHeader(CaddyDirective header) {
-        if (header.name().equalsIgnoreCase("host")) {
-            health.put("host", header.arg(0));
-        } else {
-            health.map("headers").put(header.name().toLowerCase(Locale.ROOT), String.join(", ", header.args()));
+            default -> health.apply(option);
         }
     }
 
     private void policy(CaddyDirective option) {
+        if (option.arg(0).matches("header|cookie")
+                && option.args().size() > 1
+                && !TextRule.TOKEN.accepts(option.arg(1))) {
+            option.unsupported("The name of a header or cookie must be a token.");
+            return;
+        }
         switch (option.arg(0)) {
             case "random" -> {}
             case "round_robin" -> pool.remove("policy");
@@ -330,19 +328,10 @@ final class UpstreamPool {
                 && directive.children("fail_duration").isEmpty()) {
             settings.put("ejection", "off");
         }
-        if (health.has("http") || health.has("port")) {
-            Duration interval = min(checkInterval, MAX_CHECK_INTERVAL);
-            settings.put("when-all-down", "refuse")
-                    .put("panic", "0%")
-                    .put(
-                            "health",
-                            OutputMap.of("http", "/")
-                                    .put("interval", interval)
-                                    .put("timeout", min(checkTimeout, interval))
-                                    .put("unhealthy", 1)
-                                    .put("healthy", 1)
-                                    .putAll(health));
-        }
+        health.settings()
+                .ifPresent(check -> settings.put("when-all-down", "refuse")
+                        .put("panic", "0%")
+                        .put("health", check));
         for (int i = 0; i < addresses.size(); i++) {
             OutputMap more = endpointSettings.get(i);
             settings.add(
@@ -354,9 +343,5 @@ final class UpstreamPool {
                                     : OutputMap.of("address", addresses.get(i)).putAll(more));
         }
         return settings;
-    }
-
-    private static Duration min(Duration a, Duration b) {
-        return a.compareTo(b) < 0 ? a : b;
     }
 }

@@ -2,6 +2,7 @@ package io.headgate.importer.caddy.request;
 
 import static java.util.stream.Collectors.joining;
 
+import io.headgate.configuration.yaml.TextRule;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
 import io.headgate.importer.caddy.syntax.CaddyValues;
 import io.headgate.importer.match.RequestCondition;
@@ -10,6 +11,8 @@ import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.OutputTable;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
+import io.headgate.importer.source.UnsetVariables;
+import java.net.IDN;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -29,6 +32,10 @@ public final class CaddyMatchers {
     private static final String HOST_NAME = "(\\*\\.)?[\\w.-]+";
     private static final Pattern HOST_COMPARISON = Pattern.compile("host}\\s*([=!]=|in)|[=!]=\\s*\\{[\\w.]*host}");
     private static final Pattern QUOTED_NAME = Pattern.compile("['\"]([\\w*-]+(?:\\.[\\w-]+)*)['\"]");
+
+    /** Matches a list with a comma before each item. Group 1 is its first address, without a port. */
+    private static final String FIRST_ADDRESS =
+            ".*?, *\\[?([0-9]+(?:\\.[0-9]+){3}|[0-9a-fA-F]*:[0-9a-fA-F:.]+)]?(?::[0-9]+)? *(?:,.*)?";
 
     /** A longer list is written once, and not in every route that tests it. */
     private static final int MAX_INLINE_NETWORKS = 32;
@@ -86,6 +93,7 @@ public final class CaddyMatchers {
                     int host = words.indexOf("host");
                     return host < 0 ? Stream.empty() : words.stream().skip(host + 1L);
                 })
+                .map(CaddyMatchers::asciiName)
                 .filter(name -> name.matches(HOST_NAME))
                 .map(name -> name.toLowerCase(Locale.ROOT));
     }
@@ -110,7 +118,11 @@ public final class CaddyMatchers {
                 .flatMap(part -> part.args().stream())
                 .map(name -> name.toLowerCase(Locale.ROOT))
                 .toList();
-        return names.stream().allMatch(name -> name.matches("[\\w-]+(\\.[\\w-]+)*")) ? names : List.of();
+        return names.stream()
+                        .allMatch(name -> name.matches("[\\w-]+(\\.[\\w-]+)*")
+                                && UnsetVariables.in(name).isEmpty())
+                ? names
+                : List.of();
     }
 
     /** Returns the patterns of the {@code path} matchers that are directly within a definition. */
@@ -135,9 +147,13 @@ public final class CaddyMatchers {
 
     private boolean all(List<CaddyDirective> matchers) {
         NoEquivalentException untestable = null;
-        for (CaddyDirective matcher : merged(matchers)) {
+        List<CaddyDirective> merged = merged(matchers);
+        List<CaddyDirective> negated =
+                merged.stream().filter(CaddyMatchers::isPlainNegation).toList();
+        for (CaddyDirective matcher : merged) {
             try {
-                if (!matches(matcher)) {
+                boolean isOneOfSeveral = negated.size() > 1 && negated.contains(matcher);
+                if (!(isOneOfSeveral ? holdTogether(negated) : matches(matcher))) {
                     return false;
                 }
             } catch (NoEquivalentException e) {
@@ -151,7 +167,18 @@ public final class CaddyMatchers {
         return true;
     }
 
-    /** Joins the lines that are alternatives, and puts files last, so that only matching requests look for them. */
+    private static boolean isPlainNegation(CaddyDirective matcher) {
+        return matcher.name().equals("not")
+                && matcher.tree().noneMatch(part -> part.words().contains("file"));
+    }
+
+    private boolean holdTogether(List<CaddyDirective> matchers) {
+        return request.facts()
+                .holdsAsOne(facts ->
+                        matchers.stream().allMatch(new CaddyMatchers(request.copy(facts), name, purpose)::matches));
+    }
+
+    /** Joins the lines that are alternatives. Negations and files come last, so that few requests are split by them. */
     private static List<CaddyDirective> merged(List<CaddyDirective> matchers) {
         Map<Object, CaddyDirective> merged = new LinkedHashMap<>();
         for (CaddyDirective matcher : matchers) {
@@ -164,8 +191,9 @@ public final class CaddyMatchers {
             });
         }
         return merged.values().stream()
-                .sorted(Comparator.comparing(
-                        matcher -> matcher.tree().anyMatch(part -> part.words().contains("file"))))
+                .sorted(Comparator.comparing((CaddyDirective matcher) ->
+                                matcher.tree().anyMatch(part -> part.words().contains("file")))
+                        .thenComparing(matcher -> matcher.name().equals("not")))
                 .toList();
     }
 
@@ -178,9 +206,9 @@ public final class CaddyMatchers {
                         args.size() > 1 ? args.getFirst() : name, matcher.arg(args.size() > 1 ? 1 : 0));
             case "host" -> args.stream().anyMatch(this::host);
             case "method" ->
-                holds(new RequestCondition.MethodIn(args.stream()
+                values().isMethod(args.stream()
                         .map(method -> method.toUpperCase(Locale.ROOT))
-                        .toList()));
+                        .toList());
             case "protocol" -> protocol(matcher.arg(0));
             case "header" -> header(matcher.arg(0), literals(matcher.shifted().args()));
             case "header_regexp" ->
@@ -217,14 +245,35 @@ public final class CaddyMatchers {
     }
 
     /** A star stands for one label. */
-    private boolean host(String pattern) {
+    private boolean host(String written) {
+        String pattern = asciiName(written);
+        if (pattern.matches("[^:]*:\\d+")) {
+            // Caddy compares the host without its port.
+            return false;
+        }
         if (!pattern.matches("(\\*|[\\w-]+)(\\.(\\*|[\\w-]+))*")) {
             throw new NoEquivalentException("Headgate matches host names, in which a star is a whole label.");
         }
         String regex = WholeRegex.quote(pattern).replace("\\*", "[^.]+");
-        return pattern.matches(HOST_NAME)
-                ? request.origin().host().matches("(?i)" + regex)
-                : values().hostMatches(regex);
+        String host = request.origin().host();
+        List<String> unset = UnsetVariables.in(pattern);
+        boolean hasOwnHost = unset.equals(UnsetVariables.in(host)) || (!unset.isEmpty() && host.equals("*"));
+        if (pattern.matches(HOST_NAME) && hasOwnHost) {
+            return host.matches("(?i)" + regex);
+        }
+        if (!unset.isEmpty()) {
+            throw new NoEquivalentException(
+                    "Set the environment variables in this name and in the site's, and import again.");
+        }
+        return values().hostMatches(regex);
+    }
+
+    private static String asciiName(String name) {
+        try {
+            return IDN.toASCII(name);
+        } catch (IllegalArgumentException _) {
+            return name;
+        }
     }
 
     private boolean protocol(String protocol) {
@@ -240,13 +289,22 @@ public final class CaddyMatchers {
             return !header(field.substring(1), List.of("*"));
         }
         String lowerCase = request.unchangedHeader(field);
-        if (values.size() == 1 && !values.getFirst().contains("*")) {
+        if (values.size() > 1
+                && values.stream().anyMatch(value -> !UnsetVariables.in(value).isEmpty())) {
+            return values.stream().anyMatch(value -> header(field, List.of(value)));
+        }
+        if (values.size() == 1 && !values.getFirst().contains("*") && TextRule.FIELD_VALUE.accepts(values.getFirst())) {
             return headerHolds(
                     new RequestCondition.FieldIs("headers", lowerCase, values.getFirst(), /* isRegex= */ false));
         }
         String regex = values.stream()
                 .map(value -> WholeRegex.quote(value).replaceAll("^\\\\\\*|\\\\\\*$", ANY_VALUE))
                 .collect(joining("|"));
+        if (!TextRule.FIELD_VALUE.accepts(regex)) {
+            regex = PathFacts.regex("^(?:" + regex + ")$", /* ignoreCase= */ false)
+                    .whole()
+                    .regex();
+        }
         return headerHolds(new RequestCondition.FieldIs(
                 "headers", lowerCase, values.isEmpty() ? ANY_VALUE : regex, /* isRegex= */ true));
     }
@@ -286,9 +344,13 @@ public final class CaddyMatchers {
 
     /** Every key must have one of its values, in any of its occurrences. */
     private boolean query(List<String> pairs) {
-        if (!request.query().equals(CaddyRequest.QUERY) || !pairs.stream().allMatch(pair -> pair.indexOf('=') > 0)) {
+        if (pairs.equals(List.of(""))) {
+            return values().matches(request.query(), "^$");
+        }
+        if (!request.query().equals(CaddyRequest.QUERY)
+                || !pairs.stream().allMatch(pair -> pair.matches("[!-<>-~]{1,128}=[ -~]*"))) {
             throw new NoEquivalentException(
-                    "Headgate matches only named parameters of the query that the client sent.");
+                    "Headgate matches only named ASCII parameters of the query that the client sent.");
         }
         Map<String, List<String>> values = new LinkedHashMap<>();
         for (String pair : pairs) {
@@ -307,25 +369,47 @@ public final class CaddyMatchers {
     }
 
     private boolean client(CaddyDirective matcher) {
-        CaddyRequest.ClientSource source = request.origin().client();
-        boolean testsPeer = matcher.name().equals("remote_ip") && source != CaddyRequest.ClientSource.CONNECTION;
-        if (source == CaddyRequest.ClientSource.UNTRANSLATED && !testsPeer) {
+        ClientSource source = request.origin().client();
+        boolean testsPeer = matcher.name().equals("remote_ip") && !source.equals(ClientSource.CONNECTION);
+        if (source instanceof ClientSource.Untranslated && !testsPeer) {
             throw new NoEquivalentException("Headgate would test another address than Caddy. Use trusted_proxies"
-                    + " static, and no client_ip_headers other than X-Forwarded-For.");
+                    + " static, and with trusted_proxies_strict no client_ip_headers.");
         }
 
-        List<String> networks = CaddyValues.networks(literals(matcher.args()));
+        List<String> networks = CaddyValues.networks(matcher, literals(matcher.args()));
         if (!networks.stream().allMatch(network -> network.matches("[\\p{XDigit}.:]+/\\d+"))) {
             throw new NoEquivalentException("Headgate needs addresses or networks without a zone.");
         }
-        if (!networks.isEmpty() && (testsPeer || networks.size() > MAX_INLINE_NETWORKS)) {
-            var table = new OutputTable(ValueTemplate.variable(testsPeer ? "peer" : "client"))
+        if (!networks.isEmpty()
+                && (testsPeer || source instanceof ClientSource.Headers || networks.size() > MAX_INLINE_NETWORKS)) {
+            var table = new OutputTable(testsPeer ? ValueTemplate.variable("peer") : clientAddress(source))
                     .match(OutputTable.Match.NETWORK);
             networks.forEach(network -> table.entry(network, ValueTemplate.literal("1")));
             return request.facts()
                     .holdsForText(request.facts().lookUp(name, table.build().source(matcher.entry())), "1");
         }
         return !networks.isEmpty() && holds(new RequestCondition.ClientIn(networks));
+    }
+
+    private ValueTemplate clientAddress(ClientSource source) {
+        if (!(source instanceof ClientSource.Headers(var proxies, var headers))) {
+            return ValueTemplate.variable("client");
+        }
+        ValueTemplate peer = ValueTemplate.variable("peer");
+        ValueTemplate values = ValueTemplate.EMPTY;
+        for (String header : headers) {
+            values = values.plus(",").plus(ValueTemplate.variable("header." + header));
+        }
+        ValueTemplate reported = request.facts()
+                .lookUp(
+                        "reported-client",
+                        new OutputTable(values)
+                                .pattern(FIRST_ADDRESS, ValueTemplate.variable("1"))
+                                .otherwise(peer)
+                                .build());
+        var trusted = new OutputTable(peer).match(OutputTable.Match.NETWORK).otherwise(peer);
+        proxies.forEach(network -> trusted.entry(network, reported));
+        return request.facts().lookUp("client", trusted.build());
     }
 
     private boolean file(CaddyDirective matcher) {

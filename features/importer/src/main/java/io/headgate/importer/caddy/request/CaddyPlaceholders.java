@@ -2,12 +2,14 @@ package io.headgate.importer.caddy.request;
 
 import static java.util.Map.entry;
 
+import io.headgate.configuration.yaml.TextRule;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
 import io.headgate.importer.match.SearchRegex;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.OutputTable;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
+import io.headgate.importer.source.UnsetVariables;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -52,6 +54,7 @@ public final class CaddyPlaceholders {
             entry("http.request.tls.client.", "tls_client_"),
             entry("http.request.", ""),
             entry("http.regexp.", "re."),
+            entry("http.reverse_proxy.", "rp."),
             entry("http.error.", "err."),
             entry("http.matchers.file.", "file_match."),
             entry("http.vars.client_ip", "client_ip"),
@@ -71,6 +74,9 @@ public final class CaddyPlaceholders {
             entry("remote_host", "peer"),
             entry("remote_port", "client-port"),
             entry("client_ip", "client"),
+            entry("system.hostname", "hostname"),
+            entry("tls_cipher", "tls-cipher"),
+            entry("tls.cipher_suite", "tls-cipher"),
             entry("uuid", "request-id"));
 
     private static final Map<Integer, String> STATUS_TEXTS = Map.ofEntries(
@@ -171,15 +177,23 @@ public final class CaddyPlaceholders {
         if (text.indexOf('{') < 0 && text.indexOf('}') < 0) {
             return text;
         }
-        CaddyRequest.Origin origin = request.origin();
-        ValueTemplate template = unresolved(text)
-                .replace(name -> name.equals("host") && origin.hasFixedHost()
-                        ? ValueTemplate.literal(origin.host())
-                        : ValueTemplate.variable(name));
+        ValueTemplate template = withFixedHost(text);
         if (!template.isLiteral()) {
             throw new NoEquivalentException("Headgate needs a fixed value in place of " + text + ".");
         }
         return template.text();
+    }
+
+    boolean isFixed(String text) {
+        return withFixedHost(text).isLiteral();
+    }
+
+    private ValueTemplate withFixedHost(String text) {
+        CaddyRequest.Origin origin = request.origin();
+        return unresolved(text)
+                .replace(name -> name.equals("host") && origin.hasFixedHost()
+                        ? ValueTemplate.literal(origin.host())
+                        : ValueTemplate.variable(name));
     }
 
     /** Returns the template for a query string, without the separator of an empty part. */
@@ -239,6 +253,12 @@ public final class CaddyPlaceholders {
                 path.equals(RewrittenPath.ORIGINAL) && request.query().equals(CaddyRequest.QUERY)
                         ? ValueTemplate.variable("uri")
                         : path.template().plus(prefixedQuery());
+            case "%uri", "uri_escaped" -> {
+                if (!request.hasOriginalPath() || !request.query().equals(CaddyRequest.QUERY)) {
+                    throw missing(name);
+                }
+                yield ValueTemplate.variable("encoded-uri");
+            }
             case "orig_path" -> {
                 if (!path.stripped().isEmpty()) {
                     throw missing(name);
@@ -249,6 +269,14 @@ public final class CaddyPlaceholders {
             case "tls_client_subject", "tls_client_issuer", "tls_client_fingerprint" ->
                 clientCertificate(name, name.substring("tls_client_".length()));
             case "tls_client_certificate_der_base64" -> clientCertificate(name, "der");
+            case "tls_version", "tls.version" ->
+                request.facts()
+                        .lookUp(
+                                "tls-version",
+                                new OutputTable(ValueTemplate.variable("tls-version"))
+                                        .entry("TLSv1.2", ValueTemplate.literal("tls1.2"))
+                                        .entry("TLSv1.3", ValueTemplate.literal("tls1.3"))
+                                        .build());
             case "time.now.unix" -> request.facts().group("unix-time", ValueTemplate.variable("time"), "([0-9]+).*", 1);
             case "file", "path.file" -> pathPart("file", ".*/([^/]*)");
             case "dir", "path.dir" -> pathPart("dir", "(.*/)[^/]*");
@@ -358,7 +386,15 @@ public final class CaddyPlaceholders {
             case "header" ->
                 ValueTemplate.variable(
                         key.equalsIgnoreCase("host") ? "authority" : "header." + request.unchangedHeader(key));
-            case "cookie", "query" -> ValueTemplate.variable(name);
+            case "cookie", "query" -> {
+                if (!TextRule.TOKEN.accepts(key)) {
+                    throw missing(name);
+                }
+                yield ValueTemplate.variable(name);
+            }
+            case "rp" ->
+                ValueTemplate.literal(
+                        Optional.ofNullable(request.variables().get(name)).orElseThrow(() -> missing(name)));
             case "re" -> group(key);
             case "path" -> {
                 if (!key.matches("\\d")) {
@@ -414,7 +450,9 @@ public final class CaddyPlaceholders {
         List<String> labels =
                 Arrays.asList(request.origin().host().split("\\.")).reversed();
         int number = Integer.parseInt(index);
-        if (request.origin().hasFixedHost() || number < labels.size() - 1) {
+        if (request.origin().hasFixedHost()
+                || (number < labels.size() - 1
+                        && UnsetVariables.in(request.origin().host()).isEmpty())) {
             return ValueTemplate.literal(number < labels.size() ? labels.get(number) : "");
         }
         return request.facts()

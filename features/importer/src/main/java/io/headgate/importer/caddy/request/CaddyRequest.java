@@ -1,10 +1,14 @@
 package io.headgate.importer.caddy.request;
 
+import io.headgate.configuration.yaml.TextRule;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
 import io.headgate.importer.header.HeaderEdit;
+import io.headgate.importer.header.HeaderText;
 import io.headgate.importer.match.KnownText;
 import io.headgate.importer.match.SearchRegex;
 import io.headgate.importer.output.ValueTemplate;
+import io.headgate.importer.source.UnsetVariables;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -32,17 +36,8 @@ public final class CaddyRequest {
     public record Origin(
             String host, boolean isTls, boolean hasDefaultPort, ClientSource client, boolean verifiesClients) {
         boolean hasFixedHost() {
-            return !host.startsWith("*");
+            return !host.startsWith("*") && UnsetVariables.in(host).isEmpty();
         }
-    }
-
-    /** The source of the client's address on a listener. */
-    public enum ClientSource {
-        CONNECTION,
-        /** Caddy and Headgate both read it from X-Forwarded-For of the same proxies. */
-        TRUSTED_PROXIES,
-        /** Caddy reads it from another header, or trusts proxies that the output does not list. */
-        UNTRANSLATED
     }
 
     /**
@@ -160,6 +155,9 @@ public final class CaddyRequest {
      * @throws NoEquivalentException if it was changed, because they would see the client's value
      */
     String unchangedHeader(String name) {
+        if (!TextRule.TOKEN.accepts(name)) {
+            throw new NoEquivalentException(HeaderText.ADVICE);
+        }
         String lowerCase = name.toLowerCase(Locale.ROOT);
         if (changedHeaders.contains(lowerCase) || removedPrefixes.stream().anyMatch(lowerCase::startsWith)) {
             throw new NoEquivalentException("Headgate would read " + name + " before a directive changes it.");
@@ -213,7 +211,7 @@ public final class CaddyRequest {
 
     /** Returns the present path, in Headgate's variables. */
     public ValueTemplate path() {
-        return path.resolve(path.template(), facts);
+        return UrlText.path(path.resolve(path.template(), facts));
     }
 
     public ValueTemplate query() {
@@ -229,15 +227,15 @@ public final class CaddyRequest {
     public void rewrite(String target) {
         String[] parts = target.replace("{?query}", "?{query}")
                 .replace("{uri}", "{path}?{query}")
+                .replaceAll("\\{(http\\.request\\.)?orig_uri}", "{orig_path}?{orig_query}")
                 .replace("{http.request.uri}", "{path}?{query}")
                 .replaceFirst("#.*", "")
                 .split("\\?", 2);
         var placeholders = new CaddyPlaceholders(this);
         ValueTemplate newQuery = parts.length == 1 ? query : placeholders.query(parts[1]);
         if (!parts[0].isEmpty()) {
-            ValueTemplate template = placeholders.unresolved(parts[0]);
-            boolean lacksSlash = !parts[0].startsWith("{") && !parts[0].startsWith("/");
-            if (lacksSlash || template.parts().isEmpty()) {
+            ValueTemplate template = placeholders.unresolved(rooted(parts[0]));
+            if (template.parts().isEmpty()) {
                 template = ValueTemplate.literal("/").plus(template);
             }
             path = new RewrittenPath(template, path.stripped());
@@ -282,8 +280,31 @@ public final class CaddyRequest {
     /** Returns the test for a candidate of {@code try_files} below a root. */
     public FileMatcher fileTest(String root, String candidate) {
         var placeholders = new CaddyPlaceholders(this);
-        String rooted = candidate.startsWith("/") || candidate.startsWith("{") ? candidate : "/" + candidate;
-        return new FileMatcher(placeholders.literal(root), placeholders.template(rooted));
+        return below(root, UrlText.path(placeholders.template(rooted(candidate))));
+    }
+
+    /** Returns the file with this path below a root. The directories that depend on the request move into the path. */
+    public FileMatcher below(String root, ValueTemplate file) {
+        var placeholders = new CaddyPlaceholders(this);
+        if (placeholders.isFixed(root)) {
+            return new FileMatcher(placeholders.literal(root), file);
+        }
+        ValueTemplate directory = placeholders.template(root.replaceFirst("/+$", ""));
+        int slash = directory.text().lastIndexOf('/');
+        // The fixed part is all that confines the clients.
+        if (slash < 1 || !directory.variables().allMatch(name -> name.matches("host|map\\..*"))) {
+            throw new NoEquivalentException("Headgate needs a fixed directory at the start of " + root
+                    + ", and only parts of the host behind it.");
+        }
+        List<ValueTemplate.Part> rest = new ArrayList<>(directory.parts());
+        rest.set(0, new ValueTemplate.Literal(directory.text().substring(slash)));
+        return new FileMatcher(
+                directory.text().substring(0, slash),
+                UrlText.path(new ValueTemplate(rest)).plus(file));
+    }
+
+    private static String rooted(String path) {
+        return UrlText.cleaned(path.startsWith("/") || path.startsWith("{") ? path : "/" + path);
     }
 
     /**
@@ -301,6 +322,11 @@ public final class CaddyRequest {
 
     public boolean isDecided(FileMatcher test) {
         return files.containsKey(test);
+    }
+
+    /** Whether the branch depends on a file. */
+    public boolean hasTestedFiles() {
+        return !files.isEmpty();
     }
 
     /** Restricts the branch to the requests for which a file exists, or does not. */

@@ -145,7 +145,24 @@ public final class PathFacts {
      * @return the values of {@code match} under which it holds, which exclude each other; nothing if they are too many
      */
     Optional<List<OutputMap>> cases(Predicate<PathFacts> test) {
-        List<OutputMap> cases = new ArrayList<>();
+        return ways(test)
+                .map(ways -> ways.stream()
+                        .map(way -> new ConditionalRoute(way, null, new OutputMap()).match())
+                        .toList());
+    }
+
+    /**
+     * Whether a test holds. If that takes several conditions, and they can have only one combination of results, they
+     * become one condition, so that the routes for the other requests are not repeated for each.
+     */
+    boolean holdsAsOne(Predicate<PathFacts> test) {
+        List<List<RequestCondition>> ways = assumed == null ? ways(test).orElse(List.of()) : List.of();
+        boolean isOne = ways.size() == 1 && ways.getFirst().size() > 1;
+        return isOne ? holds(new RequestCondition.AllOf(ways.getFirst())) : test.test(this);
+    }
+
+    private Optional<List<List<RequestCondition>>> ways(Predicate<PathFacts> test) {
+        List<List<RequestCondition>> cases = new ArrayList<>();
         var results = new LinkedHashMap<RequestCondition, Boolean>();
         for (int trials = 0; trials < MAX_TRIALS; trials++) {
             var trial = new PathFacts(run, patterns);
@@ -157,13 +174,13 @@ public final class PathFacts {
                 List<RequestCondition> conditions = results.entrySet().stream()
                         .map(each -> each.getValue() ? each.getKey() : new RequestCondition.Unless(each.getKey()))
                         .toList();
-                cases.add(new ConditionalRoute(conditions, null, new OutputMap()).match());
+                cases.add(conditions);
             }
             while (!results.isEmpty() && !results.lastEntry().getValue()) {
                 results.pollLastEntry();
             }
             if (results.isEmpty()) {
-                return cases.size() > 1 && cases.stream().anyMatch(OutputMap::isEmpty)
+                return cases.size() > 1 && cases.stream().anyMatch(List::isEmpty)
                         ? Optional.empty()
                         : Optional.of(cases);
             }
@@ -204,7 +221,10 @@ public final class PathFacts {
 
     /** Whether a condition holds for one of the values of a header. */
     boolean holdsForAnyValue(RequestCondition.FieldIs condition) {
-        return run.holdsForAnyValue(condition);
+        if (assumed == null) {
+            return run.holdsForAnyValue(condition);
+        }
+        return holds(condition);
     }
 
     /** Returns the start of the path, in lower case. */
@@ -235,7 +255,9 @@ public final class PathFacts {
     private boolean isPossible(PathGlob glob) {
         return glob.matches(known) != Truth.NEVER
                 && !isRuledOut(glob)
-                && holding.stream().noneMatch(any -> any.stream().allMatch(fact -> glob.matches(fact) == Truth.NEVER));
+                && holding.stream()
+                        .noneMatch(any ->
+                                any.stream().allMatch(fact -> glob.matches(fact) == Truth.NEVER || isRuledOut(fact)));
     }
 
     private boolean isRuledOut(PathGlob glob) {

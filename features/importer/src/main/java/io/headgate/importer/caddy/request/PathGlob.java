@@ -23,6 +23,12 @@ record PathGlob(String pattern) {
         return new KnownText(pattern.substring(0, end), end == pattern.length());
     }
 
+    /** Returns the text with which every match ends. */
+    String end() {
+        return pattern.substring(
+                Math.max(pattern.lastIndexOf('*'), Math.max(pattern.lastIndexOf('?'), pattern.lastIndexOf(']'))) + 1);
+    }
+
     /** Whether the pattern is a text followed by a star. */
     boolean isPrefix() {
         return pattern.equals(known().start() + "*");
@@ -77,6 +83,10 @@ record PathGlob(String pattern) {
     Truth matches(PathGlob other) {
         if (equals(other)) {
             return Truth.ALWAYS;
+        }
+        if ((!end().endsWith(other.end()) && !other.end().endsWith(end()))
+                || (known().isComplete() && other.matches(known()) == Truth.NEVER)) {
+            return Truth.NEVER;
         }
         if (isSuffix() && other.isSuffix()) {
             if (other.pattern.endsWith(pattern.substring(1))) {

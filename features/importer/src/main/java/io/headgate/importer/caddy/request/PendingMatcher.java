@@ -39,8 +39,24 @@ public final class PendingMatcher {
         return cases(definition, request).orElse(initialCases);
     }
 
+    /** Whether no request of the branch can meet both matchers. */
+    public boolean excludes(PendingMatcher other) {
+        try {
+            return request.facts()
+                    .cases(facts -> matches(facts) && other.matches(facts))
+                    .filter(List::isEmpty)
+                    .isPresent();
+        } catch (FileMatcher.Undecided | NoEquivalentException _) {
+            return false;
+        }
+    }
+
+    private boolean matches(PathFacts facts) {
+        return CaddyMatchers.matches(definition, request.copy(facts), CaddyMatchers.Purpose.OTHER);
+    }
+
     /** Decides the matcher, which splits the branch. */
     public boolean matches() {
-        return CaddyMatchers.matches(definition, request.copy(), CaddyMatchers.Purpose.OTHER);
+        return matches(request.facts());
     }
 }

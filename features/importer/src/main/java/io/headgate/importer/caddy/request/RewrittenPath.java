@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The path of a request after the rewrites so far. A matcher is traced back to the client's path if the
@@ -106,7 +107,7 @@ record RewrittenPath(ValueTemplate template, String stripped) {
         if (glob.isSuffix()) {
             return glob.matches(new PathGlob("*" + end));
         }
-        String ownEnd = glob.pattern().replaceFirst("(?s).*[*?\\]]", "");
+        String ownEnd = glob.end();
         String folded = end.toLowerCase(Locale.ROOT);
         return ownEnd.endsWith(folded) || folded.endsWith(ownEnd) ? Truth.DEPENDS : Truth.NEVER;
     }
@@ -119,6 +120,17 @@ record RewrittenPath(ValueTemplate template, String stripped) {
         }
         if (isTraceable() && glob.pattern().startsWith(added)) {
             return Optional.of(List.of(new PathGlob(stripped + glob.pattern().substring(added.length()))));
+        }
+        // Text behind a prefix of directories is found in the client's path, unless it is in that prefix or begins
+        // there.
+        int rest = template.parts().indexOf(new ValueTemplate.Variable(REST));
+        if (rest > 0 && glob.pattern().matches("\\*\\.\\w+/\\*")) {
+            String prefix = new ValueTemplate(template.parts().subList(0, rest)).toString();
+            if (prefix.replace("${host}", "").matches("[\\w/-]*")) {
+                var tail = new ValueTemplate(
+                        template.parts().subList(rest, template.parts().size()));
+                return new RewrittenPath(tail, stripped).traceBack(glob);
+            }
         }
         return suffix().flatMap(end -> traceBack(glob, end));
     }
@@ -140,6 +152,15 @@ record RewrittenPath(ValueTemplate template, String stripped) {
             overlaps(text, suffix).stream()
                     .filter(before -> !before.isEmpty())
                     .forEach(before -> globs.add(new PathGlob("*" + before)));
+        } else if (suffix.matches("/[^/]+") && glob.pattern().matches("[^*?\\[]*/[^/]*")) {
+            int slash = glob.pattern().lastIndexOf('/');
+            String directory = stripped + glob.pattern().substring(0, slash);
+            if (suffix.matches(new PathGlob(glob.pattern().substring(slash)).regex())) {
+                // Caddy merges the slashes if the client's path ends in one.
+                Stream.of(directory, directory + "/")
+                        .filter(each -> !each.isEmpty())
+                        .forEach(each -> globs.add(new PathGlob(each)));
+            }
         } else if (glob.known().isComplete() && start.endsWith(suffix)) {
             globs.add(new PathGlob(stripped + start.substring(0, start.length() - suffix.length())));
         } else {

@@ -2,6 +2,7 @@ package io.headgate.importer.caddy.request;
 
 import static java.util.stream.Collectors.joining;
 
+import io.headgate.configuration.yaml.TextRule;
 import io.headgate.importer.match.RequestCondition.FieldIs;
 import io.headgate.importer.match.RequestCondition.MethodIn;
 import io.headgate.importer.match.SearchRegex;
@@ -42,11 +43,23 @@ final class ValueConditions {
 
     boolean isOneOf(ValueTemplate value, List<String> texts) {
         if (value.equals(ValueTemplate.variable("method"))) {
-            return request.facts().holds(new MethodIn(texts));
+            return isMethod(texts);
         }
         return matches(
                 value,
                 texts.stream().map(text -> "^" + WholeRegex.quote(text) + "$").collect(joining("|")));
+    }
+
+    /** No request has a method that is not a token, as in {@code method GET, POST}. */
+    boolean isMethod(List<String> names) {
+        List<String> methods = names.stream().filter(TextRule.TOKEN::accepts).toList();
+        if (!methods.stream().allMatch(TextRule.METHOD::accepts)) {
+            return request.facts()
+                    .holdsForText(
+                            ValueTemplate.variable("method"),
+                            methods.stream().map(WholeRegex::quote).collect(joining("|")));
+        }
+        return !methods.isEmpty() && request.facts().holds(new MethodIn(methods));
     }
 
     /** Whether a regular expression finds a match in the value. */

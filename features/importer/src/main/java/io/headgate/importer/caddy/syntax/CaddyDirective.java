@@ -20,7 +20,9 @@ public record CaddyDirective(String name, List<String> args, List<CaddyDirective
     /** Returns an argument, or throws a {@link SourceException} if it is missing. */
     public String arg(int index) {
         if (index >= args.size()) {
-            throw invalid("an argument is missing");
+            boolean hasVariable = entry.toString().contains("{$");
+            throw invalid("an argument is missing"
+                    + (hasVariable ? ". Set its environment variable, and import again." : ""));
         }
         return args.get(index);
     }

@@ -4,6 +4,7 @@ import io.headgate.importer.source.Ledger;
 import io.headgate.importer.source.SourceException;
 import io.headgate.importer.source.SourceFiles;
 import io.headgate.importer.source.SourceLine;
+import io.headgate.importer.source.UnsetVariables.Form;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a Caddyfile and expands its environment variables and imports. Used for one import. */
 public final class CaddyParser {
@@ -21,6 +23,9 @@ public final class CaddyParser {
 
     private static final Pattern VARIABLE = Pattern.compile("\\{\\$([^}:\\s]+)(?::([^}]*))?}");
     private static final Pattern RUNTIME_VARIABLE = Pattern.compile("(?<!\\\\)\\{env\\.(\\w+)}");
+    /** A variable that is left in a word. Group 1 is absent for one that Caddy reads at run time. */
+    private static final Pattern UNSET = Pattern.compile("\\{(\\$)([^}:\\s]+)}|(?<!\\\\)\\{env\\.(\\w+)}");
+
     private static final Pattern JSON = Pattern.compile("\\s*\\{\\s*\"");
 
     /** The report omits the arguments of these directives, and of those in their blocks. */
@@ -35,8 +40,8 @@ public final class CaddyParser {
     /** What the report says about the environment variables in a line. */
     private final Map<SourceLine, List<String>> remarks = new HashMap<>();
 
-    /** For each line with an environment variable that has neither a value nor a default, one such name. */
-    private final Map<SourceLine, String> unsetVariables = new HashMap<>();
+    /** For each line with an unset variable that has become empty, one such name. */
+    private final Map<SourceLine, String> emptyVariables = new HashMap<>();
 
     private int lineCount;
 
@@ -56,7 +61,7 @@ public final class CaddyParser {
         if (JSON.matcher(text).lookingAt()) {
             throw new SourceException(file + " is Caddy's JSON format. Import the Caddyfile that it was adapted from.");
         }
-        List<CaddyLine> lines = expand(lines(file, text), 0, 0);
+        List<CaddyLine> lines = withoutEmptyLines(expand(lines(file, text), 0, 0));
         List<CaddyDirective> blocks = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
             CaddyLine line = lines.get(i);
@@ -73,21 +78,41 @@ public final class CaddyParser {
         return blocks;
     }
 
+    /** Drops the lines outside blocks that have only unset variables, except the address of a site without braces. */
+    private static List<CaddyLine> withoutEmptyLines(List<CaddyLine> lines) {
+        List<CaddyLine> kept = new ArrayList<>();
+        for (int i = 0; i < lines.size(); i++) {
+            boolean isAddress =
+                    kept.stream().allMatch(earlier -> earlier.tokens().isEmpty())
+                            && i + 1 < lines.size()
+                            && lines.get(i + 1).name().matches("(?!localhost$)[a-z_]+|@.*");
+            if (isAddress || !isEmpty(lines.get(i))) {
+                kept.add(lines.get(i));
+            }
+        }
+        return kept;
+    }
+
+    private static boolean isEmpty(CaddyLine line) {
+        return line.block() == null && line.tokens().stream().allMatch(CaddyParser::isEmpty);
+    }
+
+    private static boolean isEmpty(CaddyToken token) {
+        return !token.isQuoted()
+                && VARIABLE.matcher(token.text()).replaceAll("").isEmpty();
+    }
+
+    /** A variable that has neither a value nor a default stays in its word. */
     private List<CaddyLine> lines(Path file, String text) {
         var expanded = new StringBuilder();
-        int number = 0;
         for (String line : text.split("\n", -1)) {
-            var at = new SourceLine(file.toString(), ++number);
             expanded.append(VARIABLE.matcher(line).replaceAll(variable -> {
                 String value = environment.getOrDefault(variable.group(1), variable.group(2));
-                if (value == null) {
-                    unsetVariables.put(at, variable.group(1));
-                    remark(at, variable.group(1) + " is not set, so it is empty. Set it and import again.");
-                }
-                return Matcher.quoteReplacement(Objects.requireNonNullElse(value, ""));
+                return Matcher.quoteReplacement(Objects.requireNonNullElse(value, variable.group()));
             }));
             expanded.append('\n');
         }
+        files.unsetVariables().avoid(expanded.toString());
         return CaddyLine.of(CaddyLexer.tokens(file.toString(), expanded.toString()));
     }
 
@@ -134,6 +159,10 @@ public final class CaddyParser {
                             + " deep. Does a snippet or file import itself?");
         }
         String pattern = line.tokens().get(1).text();
+        Matcher unset = VARIABLE.matcher(pattern);
+        if (unset.find()) {
+            throw new SourceException(line.at(), "import: " + unset.group(1) + " is not set. Set it and import again.");
+        }
         List<CaddyLine> lines = snippets.get(pattern);
         if (lines == null) {
             lines = new ArrayList<>();
@@ -153,23 +182,25 @@ public final class CaddyParser {
     }
 
     private CaddyDirective directive(CaddyLine line) {
-        return directive(line, /* isSecret= */ false, /* isSite= */ true);
+        return directive(line, /* isSecret= */ false, /* parent= */ null);
     }
 
-    private CaddyDirective directive(CaddyLine line, boolean isSecret, boolean isSite) {
-        List<String> words = words(line);
+    /** @param parent the name of the enclosing directive; null for a site */
+    private CaddyDirective directive(CaddyLine line, boolean isSecret, @Nullable String parent) {
         // Issuers and certificate managers other than Caddy's own may take an API key as an argument.
         boolean mayHaveApiKey =
-                String.join(" ", words).matches("(?s)((cert_)?issuer|get_certificate) (?!acme\\b|internal\\b).*");
+                String.join(" ", texts(line)).matches("(?s)((cert_)?issuer|get_certificate) (?!acme\\b|internal\\b).*");
         boolean hides = isSecret
                 || mayHaveApiKey
-                || (!isSite && SECRET.matcher(line.name()).matches());
+                || (parent != null && SECRET.matcher(line.name()).matches());
         Ledger.Entry entry = enter(line, hides);
+        List<String> words = words(withStandIns(line, parent, entry));
         if (!hides) {
             remarks.getOrDefault(line.at(), List.of()).forEach(entry::differs);
         }
         List<CaddyDirective> children = line.children().stream()
-                .map(child -> directive(child, hides, /* isSite= */ false))
+                .filter(child -> !isEmpty(child) || line.name().matches("basic_?auth|@.*|not"))
+                .map(child -> directive(child, hides, line.name()))
                 .toList();
         if (line.name().startsWith("@")) {
             Optional<String> unset = unsetVariable(line);
@@ -182,6 +213,51 @@ public final class CaddyParser {
         return words.isEmpty()
                 ? new CaddyDirective("", List.of(), children, entry)
                 : new CaddyDirective(words.getFirst(), words.subList(1, words.size()), children, entry);
+    }
+
+    private static List<String> texts(CaddyLine line) {
+        return line.tokens().stream().map(CaddyToken::text).toList();
+    }
+
+    /** Gives the unset variables a stand-in where Headgate can read them, and otherwise Caddy's empty value. */
+    private CaddyLine withStandIns(CaddyLine line, @Nullable String parent, Ledger.Entry entry) {
+        List<String> words = texts(line);
+        List<CaddyToken> tokens = new ArrayList<>();
+        for (int i = 0; i < words.size(); i++) {
+            int index = i;
+            CaddyToken token = line.tokens().get(i);
+            String word = token.text();
+            String text = UNSET.matcher(word).replaceAll(variable -> {
+                boolean isRunTime = variable.group(1) == null;
+                String name = variable.group(isRunTime ? 3 : 2);
+                if (environment.containsKey(name)) {
+                    return "$0";
+                }
+                String before = word.substring(0, variable.start());
+                if (parent == null && word.startsWith("://", variable.end())) {
+                    throw new SourceException(line.at(), name + " is not set. Set it and import again.");
+                }
+                Optional<Form> form = parent == null
+                        ? Optional.of(VariablePlaces.inAddress(before))
+                        : VariablePlaces.inDirective(parent, words, index, before, word.substring(variable.end()));
+                if (form.isPresent() && name.matches("[A-Za-z_]\\w*")) {
+                    if (parent == null || !parent.matches("basic_?auth")) {
+                        entry.differs(form.get().difference(name));
+                    }
+                    return files.unsetVariables().standIn(name, form.get());
+                }
+                if (isRunTime) {
+                    return "$0";
+                }
+                emptyVariables.put(line.at(), name);
+                remark(line.at(), name + " is not set, so it is empty. Set it and import again.");
+                return "";
+            });
+            if (!text.isEmpty() || token.isQuoted() || word.isEmpty()) {
+                tokens.add(token.withText(text));
+            }
+        }
+        return new CaddyLine(line.at(), tokens, line.block());
     }
 
     /** In an {@code expression} of several tokens, the quotes are part of the expression. */
@@ -200,7 +276,7 @@ public final class CaddyParser {
     }
 
     private Optional<String> unsetVariable(CaddyLine line) {
-        return Optional.ofNullable(unsetVariables.get(line.at()))
+        return Optional.ofNullable(emptyVariables.get(line.at()))
                 .or(() -> line.children().stream()
                         .flatMap(child -> unsetVariable(child).stream())
                         .findFirst());
@@ -218,7 +294,7 @@ public final class CaddyParser {
     }
 
     private Ledger.Entry enter(CaddyLine line, boolean isSecret) {
-        List<String> words = line.tokens().stream().map(CaddyToken::text).toList();
+        List<String> words = texts(line);
         int shown = line.name().equals("import") ? 2 : 1;
         String text = isSecret && words.size() > shown
                 ? String.join(" ", words.subList(0, shown)) + " ..."

@@ -2,6 +2,9 @@ package io.headgate.importer.caddy.syntax;
 
 import static java.util.stream.Collectors.joining;
 
+import io.headgate.base.IpNetwork;
+import io.headgate.importer.output.Units;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -17,8 +20,7 @@ public final class CaddyValues {
     private static final Map<String, Double> MILLIS_PER_UNIT =
             Map.of("ns", 1e-6, "us", 1e-3, "ms", 1.0, "s", 1e3, "m", 6e4, "h", 3.6e6, "d", 8.64e7);
     private static final Pattern SIZE = Pattern.compile("(\\d{1,15}(?:\\.\\d+)?) ?(?:([kmgt])(i)?)?b?");
-    private static final Pattern IPV4_NETWORK =
-            Pattern.compile("(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})/(\\d{1,2})");
+
     private static final List<String> PRIVATE_RANGES =
             List.of("192.168.0.0/16", "172.16.0.0/12", "10.0.0.0/8", "127.0.0.0/8", "fd00::/8", "::1/128");
 
@@ -41,6 +43,24 @@ public final class CaddyValues {
         return Duration.ofMillis((long) Math.ceil(millis));
     }
 
+    /** Parses a duration, and reports if it has to be raised or lowered into a range. */
+    public static Duration duration(CaddyDirective directive, Duration min, Duration max) {
+        Duration given = duration(directive);
+        Duration duration = given.compareTo(min) < 0 ? min : given.compareTo(max) > 0 ? max : given;
+        if (!duration.equals(given)) {
+            directive.entry().differs("The output has " + Units.duration(duration) + ".");
+        }
+        return duration;
+    }
+
+    /** Parses a timeout that has a minimum. Zero, and any that is longer than Headgate accepts, is {@code none}. */
+    public static String timeout(CaddyDirective directive, Duration min) {
+        Duration given = duration(directive);
+        return given.isZero()
+                ? "none"
+                : Units.timeout(given.compareTo(min) < 0 ? duration(directive, min, min) : given);
+    }
+
     /** Parses the first argument as bytes: {@code 1MB} is 1,000,000, and {@code 1MiB} is 1,048,576. */
     public static long size(CaddyDirective directive) {
         Matcher size = SIZE.matcher(directive.arg(0).toLowerCase(Locale.ROOT));
@@ -59,26 +79,43 @@ public final class CaddyValues {
         return Integer.parseInt(text);
     }
 
-    /** Returns networks, with {@code private_ranges} written out and a prefix length after each address. */
-    public static List<String> networks(List<String> ranges) {
+    /**
+     * Returns networks, with {@code private_ranges} written out and a prefix length after each address. Like Caddy, it
+     * reads {@code 192.168.1.1/24} as the network that contains the address. One with a zone is left as it is.
+     */
+    public static List<String> networks(CaddyDirective directive, List<String> ranges) {
         return ranges.stream()
                 .flatMap(range -> (range.equals("private_ranges") ? PRIVATE_RANGES : List.of(range)).stream())
-                .map(range -> range.contains("/") ? range : range + (range.contains(":") ? "/128" : "/32"))
-                .map(CaddyValues::withoutHostBits)
+                .map(range -> range.contains("%") ? range : network(directive, range))
                 .distinct()
                 .toList();
     }
 
-    /** Caddy reads {@code 192.168.1.1/24} as the network that contains the address. Other text is left as it is. */
-    private static String withoutHostBits(String network) {
-        Matcher form = IPV4_NETWORK.matcher(network);
-        if (!form.matches()) {
-            return network;
+    private static String network(CaddyDirective directive, String range) {
+        IpNetwork network;
+        try {
+            network = IpNetwork.parse(range);
+        } catch (IllegalArgumentException _) {
+            throw directive.invalid(range + " (expected: an address or a network, such as 10.0.0.0/16)");
         }
-        int length = Integer.parseInt(form.group(5));
-        return IntStream.range(0, 4)
-                .map(i -> Integer.parseInt(form.group(i + 1)) & ~(0xff >> Math.clamp(length - 8L * i, 0, 8)))
-                .mapToObj(String::valueOf)
-                .collect(joining(".", "", "/" + length));
+        byte[] given = network.address().getAddress();
+        int hostBits = given.length * Byte.SIZE - network.length();
+        BigInteger number = new BigInteger(1, given);
+        BigInteger start = number.shiftRight(hostBits).shiftLeft(hostBits);
+        String address;
+        if (given.length == Integer.BYTES) {
+            address = IntStream.of(24, 16, 8, 0)
+                    .mapToObj(shift -> String.valueOf(start.intValue() >> shift & 0xff))
+                    .collect(joining("."));
+        } else if (start.equals(number)) {
+            address = range.replaceFirst("/.*", "");
+        } else {
+            address = IntStream.range(0, 8)
+                    .mapToObj(i ->
+                            Integer.toHexString(start.shiftRight(112 - 16 * i).intValue() & 0xffff))
+                    .collect(joining(":"))
+                    .replaceFirst("(:0){2,}$", "::");
+        }
+        return address + "/" + network.length();
     }
 }
