@@ -264,6 +264,9 @@ final class CgiPass {
 
     /** @param standard the values that Headgate gives to the variables that depend on the route */
     private void addVariables(Map<String, ValueTemplate> standard) {
+        if (request.server.translation.realIp.isLookedUp(scope)) {
+            cgi.map("variables").put("REMOTE_ADDR", request.value(pass, "$remote_addr"));
+        }
         parameters.forEach((name, parameter) -> ResponseFilters.attempt(() -> {
             if (STANDARD.matcher(name + " " + parameter.arg(1)).matches()) {
                 return;

@@ -1,5 +1,6 @@
 package io.headgate.importer.nginx;
 
+import io.headgate.configuration.yaml.TextRule;
 import io.headgate.importer.match.KnownText;
 import io.headgate.importer.nginx.LocationOrder.Selector;
 import io.headgate.importer.nginx.syntax.NginxDirective;
@@ -91,8 +92,14 @@ final class FileTypes {
     }
 
     private String defaultType() {
-        return scope.value(
+        String type = scope.value(
                 "default_type", request.server.translation.isFragment() ? MediaTypes.DEFAULT_TYPE : "text/plain");
+        if (!TextRule.CONTENT_TYPE.accepts(type)) {
+            scope.find("default_type")
+                    .ifPresent(it -> it.entry().differs("It is no media type, so text/plain is sent."));
+            return "text/plain";
+        }
+        return type;
     }
 
     /** Whether the request's path may end with an extension. */

@@ -265,7 +265,7 @@ final class IfConditions {
     }
 
     private boolean isClient(String address) {
-        request.server.translation.access.requireSameClient(request);
+        request.server.translation.realIp.requireSameClient(request);
         try {
             return branches.holds(
                     new ClientIn(List.of(NginxValues.network(address).toString())));

@@ -1,5 +1,6 @@
 package io.headgate.importer.nginx;
 
+import io.headgate.importer.header.HeaderText;
 import io.headgate.importer.match.ConditionalRoute;
 import io.headgate.importer.match.KnownText;
 import io.headgate.importer.match.RequestCondition;
@@ -26,7 +27,9 @@ final class LocationTranslator {
 
     /** Directives that generate the response in a way that Headgate cannot. */
     private static final Pattern OTHER_HANDLERS =
-            Pattern.compile("scgi_pass|memcached_pass|content_by_lua.*|js_content|perl|empty_gif|.*_status_display");
+            Pattern.compile("scgi_pass|memcached_pass|content_by_lua.*|js_content|perl|.*_status_display");
+
+    private static final String EMPTY_IMAGE = "<svg xmlns='http://www.w3.org/2000/svg' width='1' height='1'/>";
 
     private final SymbolicRequest request;
     private final ServerTranslator server;
@@ -228,9 +231,9 @@ final class LocationTranslator {
         if (RewriteScript.isRedirect(status) && !result.text().equals(ValueTemplate.EMPTY)) {
             // nginx sends a redirect with a page.
             request.variables.put("sent_http_content_type", ValueTemplate.literal("text/html"));
-            if (isNotForHttp(result.text())) {
+            if (isNotForHttp(result.text()) || needsPlainHeader(result.text())) {
                 OutputMap route = respond(status);
-                route.map("headers").map("response").map("set").put("location", request.bind(directive, result.text()));
+                route.map("headers").map("success").map("set").put("location", request.bind(directive, result.text()));
                 return filters.addTo(route);
             }
             return filters.addTo(OutputMap.of("redirect", redirect(directive, status, result.text())));
@@ -244,15 +247,23 @@ final class LocationTranslator {
             directive.entry().unsupported(e.advice() + " The variables of the body are left out.");
             body = result.text().replace(_ -> ValueTemplate.EMPTY);
         }
-        if (!body.equals(ValueTemplate.EMPTY)) {
+        boolean hasType =
+                !result.text().equals(ValueTemplate.EMPTY) || (status < 400 && !RewriteScript.isRedirect(status));
+        if (!body.equals(ValueTemplate.EMPTY) && status != 204 && status != 304) {
             route.map("respond")
                     .put("body", body)
                     .put("content-type", new StaticContent(request).contentType(directive));
-        } else if (status < 400
-                && !RewriteScript.isRedirect(status)
-                && server.translation.isRead("$sent_http_content_type")) {
+        } else if (hasType) {
             // nginx chooses a type for an empty response too, and evaluates the headers before it drops that of a 204.
-            request.variables.put("sent_http_content_type", new FileTypes(request).ofEmptyBody(directive));
+            if (server.translation.isRead("$sent_http_content_type")) {
+                request.variables.put("sent_http_content_type", new FileTypes(request).ofEmptyBody(directive));
+            }
+            if (status != 204) {
+                route.map("headers")
+                        .map("response")
+                        .map("set")
+                        .put("content-type", new StaticContent(request).contentType(directive));
+            }
         }
         return filters.addTo(route);
     }
@@ -262,6 +273,12 @@ final class LocationTranslator {
         return location.toString().matches("[!-~]*")
                 && (location.text().matches("(?i)(?!https?:)[a-z][a-z0-9+.-]*:.*")
                         || location.toString().matches("[\\w.?][\\w.-]*([/?#].*|\\$\\{(uri|path)}.*)?"));
+    }
+
+    /** Whether {@code redirect} rejects a URL, although no client chooses its host. */
+    private static boolean needsPlainHeader(ValueTemplate location) {
+        return location.toString().matches("(https?|\\$\\{scheme})://\\$\\{local-address}[!-~]*")
+                || (location.toString().matches("https?://[\\w.:-]+/[!-~]*") && HeaderText.needsPlainHeader(location));
     }
 
     static OutputMap respond(int status) {
@@ -277,6 +294,11 @@ final class LocationTranslator {
             location = ValueTemplate.variable("scheme")
                     .plus(new ValueTemplate(
                             location.parts().subList(1, location.parts().size())));
+        }
+        if (location.toString().matches("(?s)[^/]*//\\$\\{header\\.x-forwarded-host}.*")) {
+            directive.entry().differs("Headgate takes the host from the Host header, not from X-Forwarded-Host.");
+            location = location.replace(
+                    name -> ValueTemplate.variable(name.equals("header.x-forwarded-host") ? "authority" : name));
         }
         if (location.toString().equals("https://${host}${uri}")) {
             return redirect.put("scheme", "https");
@@ -313,11 +335,24 @@ final class LocationTranslator {
         if (!location.own("stub_status").isEmpty()) {
             location.use("stub_status");
             route = OutputMap.of("stats", "nginx");
+        } else if (!location.own("empty_gif").isEmpty()) {
+            route = emptyImage(location.own("empty_gif").getFirst());
         } else {
             route = pass.isEmpty() ? new StaticContent(request).route() : new ProxyPass(request, pass.get()).route();
         }
         server.translation.limits.addTo(route.putAll(restrictions), request);
         return new ResponseFilters(request).addTo(route);
+    }
+
+    /** A fixed body is text, which a GIF with transparency cannot be. */
+    private OutputMap emptyImage(NginxDirective directive) {
+        directive.entry().differs("The transparent pixel is an SVG image, and has no Last-Modified.");
+        if (!request.branches.holds(new MethodIn(List.of("GET", "HEAD")))) {
+            return respond(405);
+        }
+        OutputMap route = respond(200);
+        route.map("respond").put("body", EMPTY_IMAGE).put("content-type", "image/svg+xml");
+        return route;
     }
 
     /** Returns the target of an internal redirect to a path. */
@@ -347,9 +382,12 @@ final class LocationTranslator {
     }
 
     private Object namedTarget(NginxDirective directive, String name) {
-        NginxScope location = server.namedLocation(name)
-                .orElseThrow(() -> new UntranslatableException(directive, "There is no location " + name + "."));
+        NginxScope location = server.namedLocation(name).orElse(null);
         SymbolicRequest redirected = redirected(request);
+        if (location == null) {
+            directive.entry().differs("There is no location " + name + ". As in nginx, such a request gets 500.");
+            return adopt(name, redirected, respond(500));
+        }
         redirected.isErrorPage |= directive.name().equals("error_page");
         redirected.moveTo(location, directive);
         redirected.trail.add(location.block().use());
@@ -395,6 +433,7 @@ final class LocationTranslator {
         redirected.ifMissing = null;
         redirected.denial = null;
         redirected.trail.clear();
+
         // nginx checks the length of the body when it has found the first location.
         redirected.bodyLimitScope = Objects.requireNonNullElse(request.bodyLimitScope, request.scope);
         return redirected;
@@ -415,6 +454,7 @@ final class LocationTranslator {
         if (onward != null
                 && !body.has("access")
                 && !body.has("auth")
+                && !body.has("limits")
                 && (capturing == null || request.capturing == null || capturing.equals(request.capturing))) {
             if (capturing != null) {
                 request.capturing = capturing;

@@ -71,7 +71,8 @@ final class LogVariables {
                     Cause.INTERNAL_REDIRECT),
             new Difference(
                     "args|query_string|is_args.*|arg_.+",
-                    "$args, $is_args and $arg_NAME have the query that the client sent, before rewrites and internal redirects.",
+                    "$args, $is_args and $arg_NAME have the query that the client sent, before rewrites and"
+                            + " internal redirects.",
                     Cause.REWRITE,
                     Cause.INTERNAL_REDIRECT),
             new Difference(
@@ -92,6 +93,11 @@ final class LogVariables {
             new Difference("request_time", "$request_time starts at the end of the request headers.", Cause.ALWAYS),
             new Difference(
                     "bytes_sent|request_length", "$bytes_sent and $request_length count only the body.", Cause.ALWAYS),
+            new Difference("host", "$host is not the server's name if the request has no Host header.", Cause.ALWAYS),
+            new Difference(
+                    "upstream_http_.+",
+                    "After an internal redirect, $upstream_http_NAME may come from another response than in nginx.",
+                    Cause.INTERNAL_REDIRECT),
             new Difference("server_name", "$server_name is the requested host.", Cause.ALWAYS),
             new Difference("proxy_host", "$proxy_host is the name of the pool.", Cause.ALWAYS),
             new Difference(
@@ -166,16 +172,22 @@ final class LogVariables {
      * Returns a text as a template, and reports the differences on the directive.
      *
      * @param missing the text for a variable without a value
+     * @param client the value of {@code $remote_addr}
      */
-    ValueTemplate expand(NginxDirective directive, String text, String missing) {
+    ValueTemplate expand(NginxDirective directive, String text, String missing, ValueTemplate client) {
         ValueTemplate template = NginxVariables.outside(translation, directive, text, name -> {
             report(directive, name);
-            return value(name, missing);
+            return value(name, missing, client);
         });
         if (template.variables().anyMatch(name -> name.startsWith("query.") || name.startsWith("cookie."))) {
             directive.entry().differs("The names in $arg_NAME and $cookie_NAME are case-sensitive.");
         }
         return template;
+    }
+
+    /** Returns one of nginx's own formats as a template. */
+    ValueTemplate expandStandard(String text, ValueTemplate client) {
+        return NginxVariables.outside(translation, translation.top.block(), text, name -> value(name, "-", client));
     }
 
     /** Reports how a variable, named in lower case, may differ in this http block. */
@@ -188,14 +200,16 @@ final class LogVariables {
         }
     }
 
-    private Optional<ValueTemplate> value(String name, String missing) {
+    private Optional<ValueTemplate> value(String name, String missing, ValueTemplate client) {
         if (name.startsWith(UPSTREAM_HEADER) && !name.equals(UPSTREAM_HEADER)) {
             String header = name.substring(UPSTREAM_HEADER.length()).replace('_', '-');
             return Optional.of(ValueTemplate.variable("endpoint-header." + header));
         }
         return switch (name) {
             case "server_protocol" -> Optional.of(protocol(missing));
-            case "proxy_add_x_forwarded_for" -> Optional.of(forwardedFor());
+            case "remote_addr" -> Optional.of(client);
+            case "proxy_add_x_forwarded_for" ->
+                Optional.of(forwardedFor(translation.lookups.declared(translation.top.block(), client)));
             default -> Optional.ofNullable(VARIABLES.get(name));
         };
     }
@@ -209,9 +223,9 @@ final class LogVariables {
         return translation.output.addMap("server-protocol", table.build());
     }
 
-    private ValueTemplate forwardedFor() {
+    private ValueTemplate forwardedFor(ValueTemplate client) {
         ValueTemplate sent = ValueTemplate.variable("header.x-forwarded-for");
-        ValueTemplate client = ValueTemplate.variable("client");
+
         var table = new OutputTable(sent)
                 .entry("", client)
                 .otherwise(sent.plus(", ").plus(client));

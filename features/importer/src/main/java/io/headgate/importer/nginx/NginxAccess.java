@@ -3,11 +3,17 @@ package io.headgate.importer.nginx;
 import io.headgate.base.AddressText;
 import io.headgate.configuration.model.CidrBlock;
 import io.headgate.importer.match.RequestCondition.ClientIn;
+import io.headgate.importer.nginx.LookupTable.Row;
+import io.headgate.importer.nginx.Lookups.Kind;
+import io.headgate.importer.nginx.Lookups.Lookup;
+import io.headgate.importer.nginx.catalog.DirectiveCatalog;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.nginx.syntax.NginxValues;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
+import io.headgate.importer.output.OutputTable.Match;
+import io.headgate.importer.output.ValueTemplate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,8 +49,6 @@ final class NginxAccess {
 
     private final Map<NginxDirective, Rules> rulesByBlock = new HashMap<>();
     private final Map<NginxDirective, List<NginxDirective>> unknown = new HashMap<>();
-
-    private final Set<NginxDirective> otherClients = new HashSet<>();
 
     /** Returns the first directive of a block that the importer does not know, and reports all of them. */
     Optional<SymbolicRequest.Denial> unknownIn(NginxDirective block) {
@@ -81,15 +86,25 @@ final class NginxAccess {
         declared.malformed().forEach(rule -> deny(request, rule, "Write an IP address, a network or all."));
         List<Rule> rules = declared.valid();
         List<String> authenticators = new NginxAuthentication(request).authenticators();
-        if (needsOnlyOne && !authenticators.isEmpty()) {
-            return anyOf(request, rules, authenticators);
+        RealIp realIp = request.server.translation.realIp;
+        boolean isAlternative = needsOnlyOne && !authenticators.isEmpty();
+        boolean testsAddress = rules.stream().anyMatch(rule -> rule.network() != null)
+                && (isAlternative || !rules.stream().allMatch(Rule::allows));
+        boolean needsMap = testsAddress && realIp.isLookedUp(scope);
+        if (testsAddress) {
+            realIp.requireSameClient(request);
         }
-        if (rules.stream().anyMatch(rule -> rule.network() != null)
-                && !rules.stream().allMatch(Rule::allows)) {
-            requireSameClient(request);
+        if (isAlternative) {
+            return needsMap && allows(request, rules, /* otherwise= */ false)
+                    ? new OutputMap()
+                    : anyOf(request, needsMap ? List.of() : rules, authenticators);
         }
         var keys = new OutputMap();
-        keys.map("access").putAll(declared.filter());
+        if (!needsMap) {
+            keys.map("access").putAll(declared.filter());
+        } else if (!allows(request, rules, /* otherwise= */ true)) {
+            keys.put("access", denyAll());
+        }
         authenticators.reversed().forEach(name -> OutputConfig.requireFirst(keys, name));
         return keys;
     }
@@ -108,9 +123,6 @@ final class NginxAccess {
 
     /** With {@code satisfy any}, an {@code allow} replaces authentication, and a {@code deny} only ends the rules. */
     private OutputMap anyOf(SymbolicRequest request, List<Rule> rules, List<String> authenticators) {
-        if (rules.stream().anyMatch(rule -> rule.network() != null)) {
-            requireSameClient(request);
-        }
         List<String> allowed = new ArrayList<>();
         for (Rule rule : rules) {
             CidrBlock network = rule.network();
@@ -153,18 +165,32 @@ final class NginxAccess {
         return new Rules(rules, malformed, filter(rules));
     }
 
-    /** Records that Headgate finds another address for the client than a {@code set_real_ip_from} gives nginx. */
-    void clientDiffers(NginxDirective from) {
-        otherClients.add(from);
-    }
-
-    /** Denies a route that depends on the client's address, if Headgate might take a proxy's address for it. */
-    void requireSameClient(SymbolicRequest request) {
-        String advice = "Rules depend on the client's address. Make the proxy set X-Forwarded-For, and use the same"
-                + " set_real_ip_from and real_ip_header in all servers.";
-        request.scope.all("set_real_ip_from").stream()
-                .filter(otherClients::contains)
-                .forEach(from -> deny(request, from, advice));
+    /**
+     * Branches by the rules, where maps supply the client's address and the filter {@code access} would test another.
+     *
+     * @param otherwise the result if no rule matches
+     */
+    private static boolean allows(SymbolicRequest request, List<Rule> rules, boolean otherwise) {
+        Function<Boolean, ValueTemplate> word = allows -> ValueTemplate.literal(allows ? "allow" : "deny");
+        List<Row> rows = new ArrayList<>();
+        boolean allowsOthers = otherwise;
+        for (Rule rule : rules) {
+            if (rule.network() == null) {
+                allowsOthers = rule.allows();
+            } else {
+                rows.add(Row.of(rule.network().toString(), word.apply(rule.allows())));
+            }
+        }
+        NginxTranslation translation = request.server.translation;
+        NginxDirective first = request.scope
+                .declaring("allow", "deny")
+                .orElseThrow()
+                .own("allow", "deny")
+                .getFirst();
+        var table = new LookupTable(Match.NETWORK, /* ignoresCase= */ false, rows, word.apply(allowsOthers), null);
+        ValueTemplate result = translation.lookups.of(
+                first, new Lookup(Kind.TABLE, "access", translation.realIp.address(request.scope), table, Map.of()));
+        return request.branches.holds(TextConditions.of(request, first, result, "allow", /* isRegex= */ false));
     }
 
     /** Without the rules that earlier ones cover, the first match is also the most specific one. */

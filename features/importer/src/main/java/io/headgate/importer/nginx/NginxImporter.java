@@ -1,6 +1,7 @@
 package io.headgate.importer.nginx;
 
 import io.headgate.importer.Importer;
+import io.headgate.importer.nginx.catalog.DirectiveCatalog;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxParser;
 import io.headgate.importer.nginx.syntax.NginxScope;
@@ -12,10 +13,13 @@ import io.headgate.importer.source.SourceLine;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Translates a configuration of nginx: a whole nginx.conf, or a file with servers or locations. Stateless. */
 public final class NginxImporter implements Importer {
+    private static final int MAX_NAMED_INCLUDES = 10;
+
     @Override
     public OutputConfig translate(Path file, SourceFiles files, Ledger ledger) {
         var parser = new NginxParser(file, files, ledger);
@@ -37,11 +41,23 @@ public final class NginxImporter implements Importer {
         }
         if (main.descendants()
                 .noneMatch(directive -> List.of("server", "location").contains(directive.name()))) {
-            throw new SourceException(file + " has no server or location block, nor do the files that it includes");
+            throw new SourceException(withoutServers(file, parser.missingIncludes()));
         }
         ConnectionCapacity.raise(main, output);
         DirectiveCatalog.settle(main);
         return output;
+    }
+
+    private static String withoutServers(Path file, List<NginxDirective> missing) {
+        if (missing.isEmpty()) {
+            return file + " has no server or location block, nor do the files that it includes";
+        }
+        String includes = missing.stream()
+                .limit(MAX_NAMED_INCLUDES)
+                .map(include -> include.arg(0) + " (" + include.entry().at() + ")")
+                .collect(Collectors.joining(", "));
+        return file + ": no server was found, and these includes match no file on this machine: " + includes
+                + ". Copy their files beside it and import again.";
     }
 
     /** Returns the http and stream blocks, or the one in which nginx would include the file. */

@@ -63,9 +63,6 @@ final class NginxLimits {
         for (NginxDirective use : Stream.concat(scope.all("limit_req").stream(), scope.all("limit_conn").stream())
                 .toList()) {
             ResponseFilters.attempt(() -> {
-                if (route.has("internal-redirect")) {
-                    throw new UntranslatableException(use, "Put it in the location that the request continues in.");
-                }
                 if (mayRedirect(route) && isLeftToEndpointRoute(use, request)) {
                     return;
                 }
@@ -120,6 +117,9 @@ final class NginxLimits {
     }
 
     private static boolean mayRedirect(OutputMap route) {
+        if (route.has("internal-redirect")) {
+            return true;
+        }
         return route.get("files") instanceof OutputMap files
                 && (files.has("index-redirect")
                         || files.has("no-index")
@@ -168,6 +168,9 @@ final class NginxLimits {
     }
 
     private static boolean isKeyPart(String variable, SymbolicRequest request) {
+        if (variable.endsWith("remote_addr") && request.server.translation.realIp.isLookedUp(request.scope)) {
+            return false;
+        }
         return variable.startsWith("$arg_")
                 || key(variable).isPresent()
                 || (variable.equals("$remote_user") && request.identity.containsKey(PathCaptures.unknown(variable)));

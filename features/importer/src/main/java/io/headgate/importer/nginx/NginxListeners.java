@@ -12,12 +12,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -30,9 +28,6 @@ final class NginxListeners {
     private static final Duration KEEPALIVE_TIMEOUT = Duration.ofSeconds(75);
     private static final String ANY_IPV4 = "0.0.0.0";
     private static final String ANY_IPV6 = "[::]";
-    private static final List<String> PRIVATE_NETWORKS =
-            List.of("127.0.0.0/8", "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "::1/128", "fc00::/7");
-
     private static final List<String> TLS_SETTINGS = List.of(
             "ssl_certificate",
             "ssl_verify_client",
@@ -166,23 +161,23 @@ final class NginxListeners {
                 return;
             }
             for (Listen listen : own) {
+                parts.computeIfAbsent(address.canonicalHost(listen.directive()), _ -> new ArrayList<>())
+                        .add(listen);
                 if (isOnlyIpv4 && address.host().startsWith("[")) {
-                    listen.directive()
-                            .entry()
-                            .unsupported("Listeners must not overlap, and another one takes this port on all IPv4"
-                                    + " addresses. Let that one listen on [::] too, or use another port.");
-                } else {
-                    parts.computeIfAbsent(address.canonicalHost(listen.directive()), _ -> new ArrayList<>())
-                            .add(listen);
+                    listen.directive().entry().differs("The listener accepts connections to all IPv6 addresses.");
                 }
             }
         });
+        boolean hasIpv6 = parts.keySet().stream().anyMatch(address -> address.contains(":"));
         parts.values().removeIf(own -> isRedundant(own, listens));
         List<Listen> sharing = parts.values().stream()
                 .filter(own -> canShare(own, listens))
                 .flatMap(List::stream)
                 .toList();
         NginxListener whole = listener(wildcard, listens, sharing);
+        if (hasIpv6) {
+            translation.output.document().map("listeners").map(whole.name()).put("bind", ":" + wildcard.port());
+        }
         List<NginxListener> listeners = new ArrayList<>(List.of(whole));
         parts.forEach((address, own) -> {
             boolean isDenied = !canShare(own, listens);
@@ -298,7 +293,7 @@ final class NginxListeners {
         if (servers.stream().allMatch(server -> server.value("http2", "on").equals("off"))) {
             listener.put("http2", false);
         }
-        trustedProxies(listener, servers, directives);
+        translation.realIp.addTo(listener, servers, directives);
         timeouts(listener, first, servers);
         first.use("large_client_header_buffers").ifPresent(buffers -> headLimits(listener, buffers));
         headers(listener, first, servers);
@@ -318,69 +313,6 @@ final class NginxListeners {
                 first,
                 isTls ? tls.clientAuth() : null,
                 directives.getFirst());
-    }
-
-    /** Trusts only the proxies that all servers of the listener trust. */
-    void trustedProxies(OutputMap listener, List<NginxScope> servers, List<NginxDirective> listens) {
-        Set<String> trusted = networks(servers.getFirst());
-        servers.forEach(server -> trusted.retainAll(networks(server)));
-        Optional<NginxDirective> proxyProtocol = listens.stream()
-                .filter(listen -> listen.args().contains("proxy_protocol"))
-                .findFirst();
-        for (NginxScope server : servers) {
-            String header = server.value("real_ip_header", proxyProtocol.isPresent() ? "proxy_protocol" : "X-Real-IP");
-            boolean isRecursive = server.isOn("real_ip_recursive") || header.equals("proxy_protocol");
-            for (NginxDirective from : server.all("set_real_ip_from")) {
-                if (!networks(server).equals(trusted)) {
-                    translation.access.clientDiffers(from);
-                    from.entry().differs("Headgate trusts proxies per listener, so only those of all its servers.");
-                } else if (!header.matches("(?i)x-forwarded-for|proxy_protocol")) {
-                    translation.access.clientDiffers(from);
-                    from.entry()
-                            .differs("Headgate takes the client's address from X-Forwarded-For or Forwarded, not"
-                                    + " from " + header + ". Make sure that the proxy sends one of them.");
-                } else if (!isRecursive) {
-                    from.entry()
-                            .differs("Headgate skips all trusted addresses in X-Forwarded-For, as with"
-                                    + " real_ip_recursive on. Trust only proxies, not networks with clients.");
-                }
-            }
-            server.block()
-                    .descendants()
-                    .filter(nested -> nested.name().equals("set_real_ip_from")
-                            && !server.own(nested.name()).contains(nested))
-                    .forEach(nested -> {
-                        nested.entry().unsupported("Add the network to the listener's trusted-proxies.");
-                        translation.access.clientDiffers(nested);
-                    });
-        }
-        if (proxyProtocol.isPresent()) {
-            listener.put("proxy-protocol", true);
-            if (trusted.isEmpty()) {
-                proxyProtocol
-                        .get()
-                        .entry()
-                        .differs("Headgate expects the PROXY header only from trusted-proxies,"
-                                + " which lists the private networks. Narrow it to your proxies.");
-                trusted.addAll(PRIVATE_NETWORKS);
-            }
-        }
-        if (!trusted.isEmpty()) {
-            listener.put("trusted-proxies", trusted);
-        }
-    }
-
-    private Set<String> networks(NginxScope server) {
-        Set<String> networks = new LinkedHashSet<>();
-        for (NginxDirective from : server.all("set_real_ip_from")) {
-            try {
-                networks.add(NginxValues.network(from.use().arg(0)).toString());
-            } catch (IllegalArgumentException _) {
-                translation.access.clientDiffers(from);
-                from.entry().unsupported("Add the proxy's addresses to the listener's trusted-proxies.");
-            }
-        }
-        return networks;
     }
 
     /** Writes out nginx's defaults too, which are longer than Headgate's. */

@@ -20,7 +20,7 @@ final class NginxLogs {
             "$remote_addr - $remote_user [$time_local] \"$request\" $status $body_bytes_sent";
     private static final String COMBINED = COMMON + " \"$http_referer\" \"$http_user_agent\"";
 
-    private record Use(List<NginxDirective> directives, String serverName) {}
+    private record Use(List<NginxDirective> directives, String serverName, ValueTemplate client) {}
 
     private final NginxTranslation translation;
     private final LogVariables variables;
@@ -64,13 +64,14 @@ final class NginxLogs {
     private Object of(NginxScope scope, String serverName) {
         List<NginxDirective> directives = scope.all("access_log");
         boolean usesName = directives.stream().anyMatch(log -> log.arg(0).contains("server_name"));
-        return values.computeIfAbsent(new Use(directives, usesName ? serverName : ""), this::translate);
+        return values.computeIfAbsent(
+                new Use(directives, usesName ? serverName : "", translation.realIp.address(scope)), this::translate);
     }
 
     private Object translate(Use use) {
         if (use.directives().isEmpty()) {
             // nginx logs by default, to a file that its build chooses.
-            return OutputMap.of("path", "-").put("format", "combined");
+            return OutputMap.of("path", "-").put("format", standard("combined", use.client()));
         }
         use.directives().forEach(NginxDirective::use);
         if (use.directives().stream().anyMatch(log -> log.arg(0).equals(OFF))) {
@@ -79,17 +80,17 @@ final class NginxLogs {
         List<OutputMap> logs = new ArrayList<>();
         use.directives().stream()
                 .filter(log -> !log.arg(0).equals("/dev/null"))
-                .forEach(log -> ResponseFilters.attempt(() -> logs.add(log(log, use.serverName()))));
+                .forEach(log -> ResponseFilters.attempt(() -> logs.add(log(log, use))));
         return logs.isEmpty() ? OFF : logs.size() == 1 ? logs.getFirst() : logs;
     }
 
-    private OutputMap log(NginxDirective directive, String serverName) {
+    private OutputMap log(NginxDirective directive, Use use) {
         OutputMap log = directive.arg(0).startsWith("syslog:")
                 ? OutputMap.of("syslog", syslog(directive))
-                : OutputMap.of("path", path(directive, serverName));
-        log.put("format", format(directive));
+                : OutputMap.of("path", path(directive, use.serverName()));
+        log.put("format", format(directive, use.client()));
         directive.option("if").ifPresent(condition -> {
-            ValueTemplate test = variables.expand(directive, condition, /* missing= */ "");
+            ValueTemplate test = variables.expand(directive, condition, /* missing= */ "", use.client());
             // Leaving the log out keeps excluded requests, which may contain secrets, from being written.
             PathCaptures.requireKnown(directive, test);
             log.put("if", OutputMap.of("template", test.toString()));
@@ -139,14 +140,25 @@ final class NginxLogs {
         return syslog;
     }
 
-    private Object format(NginxDirective log) {
+    /** Returns the format {@code common} or {@code combined}, which is written out if a map supplies the address. */
+    private Object standard(String name, ValueTemplate client) {
+        return client.equals(RealIp.CLIENT)
+                ? name
+                : OutputMap.of(
+                        "template",
+                        variables
+                                .expandStandard(name.equals("common") ? COMMON : COMBINED, client)
+                                .toString());
+    }
+
+    private Object format(NginxDirective log, ValueTemplate client) {
         String name = log.args().size() > 1 && !log.arg(1).contains("=") ? log.arg(1) : "combined";
         NginxDirective format = formats.get(name);
         if (format == null) {
             if (!name.equals("combined")) {
                 log.entry().differs("The source does not define the format " + name + ", so the log is combined.");
             }
-            return "combined";
+            return standard("combined", client);
         }
         Optional<String> escape = format.use().args().stream()
                 .skip(1)
@@ -160,21 +172,21 @@ final class NginxLogs {
         }
         if (!isJson && (text.equals(COMBINED) || text.equals(COMMON))) {
             variables.report(format, "remote_user");
-            return text.equals(COMMON) ? "common" : "combined";
+            return standard(text.equals(COMMON) ? "common" : "combined", client);
         }
         OutputMap value =
-                OutputMap.of("template", template(format, text, isJson).toString());
+                OutputMap.of("template", template(format, text, isJson, client).toString());
         return isJson ? value.put("escape", "json") : value;
     }
 
     /** A variable without an equivalent keeps its place in the line, and is written as one without a value. */
-    private ValueTemplate template(NginxDirective format, String text, boolean isJson) {
+    private ValueTemplate template(NginxDirective format, String text, boolean isJson, ValueTemplate client) {
         if (text.contains("\n")) {
             format.entry().differs("An entry is one line, so line breaks become spaces.");
         }
         String missing = isJson ? "" : "-";
         return variables
-                .expand(format, text.replaceAll("\\r?\\n", " "), missing)
+                .expand(format, text.replaceAll("\\r?\\n", " "), missing, client)
                 .replace(name -> {
                     try {
                         PathCaptures.requireKnown(format, ValueTemplate.variable(name));

@@ -1,11 +1,13 @@
 package io.headgate.importer.nginx;
 
 import io.headgate.configuration.yaml.TextRule;
+import io.headgate.importer.nginx.health.NginxHealthChecks;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.nginx.syntax.NginxValues;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
+import io.headgate.importer.output.ValueTemplate;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** Translates {@code upstream} blocks and the addresses of {@code *_pass} into pools. Confined to one import. */
@@ -33,10 +36,12 @@ final class NginxPools {
     private final Map<Key, Pool> pools = new HashMap<>();
     private final UnaryOperator<String> files;
     private final List<NginxDirective> resolvers;
+    private final NginxHealthChecks healthChecks;
 
     NginxPools(OutputConfig output, NginxScope top, UnaryOperator<String> files) {
         this.output = output;
         this.files = files;
+        healthChecks = new NginxHealthChecks(top);
         resolvers = top.block()
                 .descendants()
                 .filter(it -> it.name().equals("resolver"))
@@ -64,14 +69,33 @@ final class NginxPools {
             tls.put("verify", false);
         }
         String name = scope.value(module + "_ssl_name", verifies && isUpstream(destination) ? destination : "");
+        if (name.matches("\\$(host|http_host|server_name|ssl_server_name)")) {
+            name = serverName(scope, module + "_ssl_name").orElse(name);
+        }
+        boolean isUsed = verifies
+                || scope.find(module + "_ssl_server_name")
+                        .filter(it -> it.arg(0).equals("on"))
+                        .isPresent();
         if (TextRule.HOST.accepts(name)) {
             tls.put("server-name", name);
-        } else if (!name.isEmpty() && !name.equals("$proxy_host")) {
+        } else if (isUsed && !name.isEmpty() && !name.equals("$proxy_host")) {
             scope.find(module + "_ssl_name")
                     .ifPresent(it -> it.entry().unsupported("Set tls.server-name to a fixed name."));
         }
         addClientCertificate(tls, scope, module);
         return tls;
+    }
+
+    /** Returns the server's first name, in place of a variable for the requested one. */
+    private static Optional<String> serverName(NginxScope scope, String directive) {
+        Optional<String> first = scope.all("server_name").stream()
+                .findFirst()
+                .map(names -> names.arg(0))
+                .filter(name -> !name.equals("_") && TextRule.HOST.accepts(name));
+        if (first.isPresent() && !scope.value(directive, "").equals("$server_name")) {
+            scope.find(directive).ifPresent(it -> it.entry().differs("All requests get the server's first name."));
+        }
+        return first;
     }
 
     private void addClientCertificate(OutputMap tls, NginxScope scope, String module) {
@@ -157,6 +181,7 @@ final class NginxPools {
         if (endpoints.isEmpty()) {
             throw new UntranslatableException(upstream, "A pool needs an endpoint that is not down.");
         }
+        healthChecks.addTo(pool, upstream.arg(0));
         return endpoints;
     }
 
@@ -197,6 +222,10 @@ final class NginxPools {
                 .map(text -> NginxValues.number(server, text))
                 .filter(connections -> connections > 0)
                 .ifPresent(connections -> pool.map("limits").put("connections", connections));
+        server.option("slow_start")
+                .map(text -> NginxValues.time(server, text).toSeconds())
+                .filter(seconds -> seconds > 0)
+                .ifPresent(seconds -> pool.put("slow-start", Duration.ofSeconds(Math.min(seconds, 3_600))));
         ejection(server, pool);
     }
 
@@ -245,16 +274,28 @@ final class NginxPools {
             case "least_time" -> pool.put("policy", "peak-ewma");
             case "random" -> pool.put("policy", policy.args().isEmpty() ? "random" : "least-request");
             default -> {
-                String variable = policy.name().equals("ip_hash") ? "$remote_addr" : policy.arg(0);
-                String key = variable.matches("\\$(request_|document_)?uri")
-                        ? "path"
-                        : NginxLimits.key(variable)
-                                .filter(name -> !name.equals("host"))
-                                .map(name -> name.equals("client") ? "source" : name)
-                                .orElseThrow(() -> new UntranslatableException(
-                                        policy, "Hash the client, the path, a header or a cookie."));
-                pool.put("policy", "maglev").put("hash", key);
+                pool.put("policy", "maglev").put("hash", policy.name().equals("ip_hash") ? "source" : hash(policy));
             }
         }
+    }
+
+    /** Requests with the same key also share each part of it, so one part keeps them on one endpoint. */
+    private static String hash(NginxDirective policy) {
+        List<String> variables = NginxVariables.replace(policy.arg(0), ValueTemplate::variable)
+                .variables()
+                .map(name -> "$" + name)
+                .toList();
+        for (String variable : variables) {
+            Optional<String> key = variable.matches("\\$(request_|document_)?uri")
+                    ? Optional.of("path")
+                    : NginxLimits.key(variable).filter(part -> !part.equals("host"));
+            if (key.isPresent()) {
+                if (variables.size() > 1) {
+                    policy.entry().differs("Headgate hashes only " + variable + ".");
+                }
+                return key.get().equals("client") ? "source" : key.get();
+            }
+        }
+        throw new UntranslatableException(policy, "Hash the client, the path, a header or a cookie.");
     }
 }

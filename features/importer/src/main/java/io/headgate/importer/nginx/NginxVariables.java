@@ -163,6 +163,8 @@ final class NginxVariables {
         Optional<ValueTemplate> special = own.apply(name);
         if (special.isPresent()) {
             return special.get();
+        } else if (request != null && name.matches("remote_addr|proxy_add_x_forwarded_for")) {
+            return client();
         } else if (EQUIVALENTS.containsKey(name)) {
             return ValueTemplate.variable(EQUIVALENTS.get(name));
         } else if (name.startsWith("http_")) {
@@ -185,9 +187,7 @@ final class NginxVariables {
             case "is_args$args", "is_args$query_string" -> RequestTarget.withMark(args);
             case "request" -> expand("$request_method $request_uri $server_protocol");
             case "binary_remote_addr" ->
-                directive.name().matches("limit_\\w+|set")
-                        ? ValueTemplate.variable("client")
-                        : PathCaptures.unknown("$" + name);
+                directive.name().matches("limit_\\w+|set") ? client() : PathCaptures.unknown("$" + name);
             case "ssl_early_data" -> ValueTemplate.EMPTY;
             case "upstream_cache_status" -> {
                 directive.entry().differs("Headgate has no response cache, so $upstream_cache_status is empty.");
@@ -195,6 +195,13 @@ final class NginxVariables {
             }
             default -> request == null ? outsideLocation(name) : inLocation(request, name);
         };
+    }
+
+    /** nginx applies the {@code set_real_ip_from} of a location after its script. */
+    private ValueTemplate client() {
+        return request == null
+                ? RealIp.CLIENT
+                : translation.realIp.address(SCRIPT.contains(directive.name()) ? request.server.scope : request.scope);
     }
 
     private static String headerName(String variable, String prefix) {
@@ -224,12 +231,13 @@ final class NginxVariables {
                         "HTTP/2",
                         isTls(request) ? "h2" : "h2c",
                         ValueTemplate.EMPTY);
-            case "http3" -> ValueTemplate.EMPTY;
+            case "http3", "quic" -> ValueTemplate.EMPTY;
+            case "nginx_version" -> standIn(name, ValueTemplate.EMPTY, "Headgate does not reveal its version.");
             case "hostname" ->
-                inHeader(name, ValueTemplate.variable("local-address"), "Headgate sends its local address instead.");
+                standIn(name, ValueTemplate.variable("local-address"), "Headgate sends its local address instead.");
             case "date_gmt", "date_local", "time_local", "time_iso8601" ->
                 directive.name().equals("add_header") && directive.arg(0).equalsIgnoreCase("last-modified")
-                        ? inHeader(name, ValueTemplate.EMPTY, "The header is removed, which also prevents caching.")
+                        ? standIn(name, ValueTemplate.EMPTY, "The header is removed, which also prevents caching.")
                         : PathCaptures.unknown("$" + name);
             case "invalid_referer" -> ValueTemplate.literal(ValidReferers.accept(request) ? "" : "1");
             case "ssl_protocol" ->
@@ -262,9 +270,10 @@ final class NginxVariables {
         };
     }
 
-    /** Returns a stand-in that is good enough for a header, but not for a condition or a path. */
-    private ValueTemplate inHeader(String name, ValueTemplate standIn, String effect) {
-        if (!directive.name().matches("\\w+_set_headers?|\\w+_param|add_header")
+    /** Returns a stand-in that is good enough for a header or a body, but not for a condition or a path. */
+    private ValueTemplate standIn(String name, ValueTemplate standIn, String effect) {
+        boolean isBody = directive.name().equals("return") && directive.arg(0).matches("[245]\\d\\d");
+        if (!(isBody || directive.name().matches("\\w+_set_headers?|\\w+_param|add_header"))
                 || directive.arg(0).matches("(?i)host|script_filename")) {
             return PathCaptures.unknown("$" + name + " here");
         }
@@ -288,9 +297,18 @@ final class NginxVariables {
         return name;
     }
 
+    /** Whether the directive builds the first request to an endpoint, for which the upstream variables are empty. */
+    private boolean isBeforeAttempt(SymbolicRequest request) {
+        return directive.name().matches("\\w+_set_header|\\w+_param")
+                && !request.isErrorPage
+                && request.scope.find("internal").isEmpty();
+    }
+
     private ValueTemplate ofResponse(String name) {
         if (request != null && !SEE_RESPONSE.contains(directive.name())) {
-            return PathCaptures.unknown("$" + name + " here");
+            return name.startsWith("upstream_") && isBeforeAttempt(request)
+                    ? ValueTemplate.EMPTY
+                    : PathCaptures.unknown("$" + name + " here");
         } else if (name.equals("status")) {
             return ValueTemplate.variable("status");
         }
@@ -370,11 +388,11 @@ final class NginxVariables {
     }
 
     private ValueTemplate lookUp(NginxDirective source, String name, MapBlock block) {
-        // The binary form is not an address to geo.
-        ValueTemplate key =
-                block.key().equals("$binary_remote_addr") && source.name().equals("geo")
-                        ? PathCaptures.unknown(block.key())
-                        : expand(block.key());
+        if (block.key().equals("$binary_remote_addr") && source.name().equals("geo")) {
+            source.entry().differs("As in nginx, every client gets the default: geo cannot read the binary address.");
+            return block.table().otherwise();
+        }
+        ValueTemplate key = expand(block.key());
         Map<String, ValueTemplate> arguments = new HashMap<>();
         block.variables().forEach(variable -> arguments.put(variable, variable(variable)));
         var lookup = new Lookup(Kind.TABLE, name, key, block.table(), arguments);

@@ -82,18 +82,27 @@ final class ProxyHeaders {
     private void setHeader(NginxDirective header) {
         String name = ResponseFilters.headerName(header);
         String text = header.arg(1);
+        boolean isDefault = FORWARDING_DEFAULTS.matcher(name + " " + text).matches();
+        boolean needsMap =
+                isDefault && name.equals("x-forwarded-for") && request.server.translation.realIp.isLookedUp(scope);
+        if (needsMap && text.equals("$proxy_add_x_forwarded_for")) {
+            header.entry().differs("The header has only the client's address.");
+        }
         if (name.equals("host")) {
             setHost(header);
         } else if (name.equals("upgrade") && !text.isEmpty() && !text.contains("$")) {
             header.entry().differs("Headgate asks the endpoint for an upgrade only if the client does.");
         } else if (ReservedHeaders.isManaged(name)) {
             header.entry().unnecessary("Headgate manages this header, and forwards WebSocket upgrades by default.");
-        } else if (FORWARDING_DEFAULTS.matcher(name + " " + text).matches() && passesClientHeaders()) {
+        } else if (isDefault && !needsMap && passesClientHeaders()) {
             header.entry().unnecessary("Headgate sends this header by default.");
-        } else if (FORWARDING.matcher(name).matches()
-                && !isFixed(text)
-                && !FORWARDING_DEFAULTS.matcher(name + " " + text).matches()) {
+        } else if (FORWARDING.matcher(name).matches() && !isFixed(text) && !isDefault) {
             header.entry().differs("Headgate sets this header itself, and takes it only from trusted-proxies.");
+        } else if (text.equals("$remote_user")
+                && request.server.hasBasicAuthentication()
+                && !request.identity.containsKey(PathCaptures.unknown(text))) {
+            header.entry().differs("Headgate sends only a verified name, so none in a location without auth_basic.");
+            remove(route.map("headers").map("request"), name);
         } else {
             OutputMap edits = route.map("headers").map("request");
             ValueTemplate value = ValueTemplate.EMPTY;
@@ -132,6 +141,9 @@ final class ProxyHeaders {
     private void setHost(NginxDirective header) {
         route.map("rewrite").remove("host");
         ValueTemplate host = ResponseFilters.headerValue(request, header.use());
+        if (host.isLiteral() && host.text().matches(".*[/ ].*")) {
+            throw new UntranslatableException(header, "Write a host name with an optional port.");
+        }
         if (!host.equals(ValueTemplate.variable("authority")) && !host.equals(ValueTemplate.EMPTY)) {
             route.map("rewrite").put("host", host);
         }
@@ -204,7 +216,8 @@ final class ProxyHeaders {
         redirect.entry()
                 .differs(
                         hasOthers
-                                ? "Headgate applies it also after another proxy_redirect has matched, and not to Refresh."
+                                ? "Headgate applies it also after another proxy_redirect has matched,"
+                                        + " and not to Refresh."
                                 : "Headgate does not apply it to Refresh.");
     }
 

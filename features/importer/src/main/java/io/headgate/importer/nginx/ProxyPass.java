@@ -29,6 +29,9 @@ final class ProxyPass {
     private static final long MAX_AUTH_SECONDS = 300;
     private static final int MAX_RETRIES = 5;
 
+    /** Each value of a variable in the destination takes a route and a pool. */
+    private static final int MAX_DESTINATIONS = 4;
+
     /** The shares of {@code split_clients} are hundredths of a percent. */
     private static final long SPLIT_TOTAL = 10_000;
 
@@ -292,7 +295,8 @@ final class ProxyPass {
     }
 
     private Url url() {
-        ValueTemplate text = request.expand(pass, pass.use().arg(0));
+        ValueTemplate text =
+                withFixedDestination(request.expand(pass, pass.use().arg(0)));
         PathCaptures.requireKnown(pass, text);
         Matcher parts = URL.matcher(text.text());
         ValueTemplate tail = text.isLiteral() || text.text().isEmpty()
@@ -309,6 +313,37 @@ final class ProxyPass {
         String scheme = Objects.requireNonNullElse(parts.group(1), module).toLowerCase(Locale.ROOT);
         return new Url(
                 scheme, parts.group(2), ValueTemplate.literal(parts.group(3)).plus(tail));
+    }
+
+    /** Branches by the scheme, port or host in a destination, where the server has only a few of them. */
+    private ValueTemplate withFixedDestination(ValueTemplate url) {
+        ValueTemplate fixed = ValueTemplate.EMPTY;
+        for (ValueTemplate.Part part : url.parts()) {
+            var value = new ValueTemplate(List.of(part));
+            boolean isInDestination = fixed.isLiteral() && fixed.text().matches("(\\w+://)?[^/?]*");
+            List<String> texts = !isInDestination
+                    ? List.of()
+                    : switch (TextConditions.variable(value)) {
+                        case "scheme" -> List.of("https", "http");
+                        case "port" ->
+                            request.server.ports().stream().map(String::valueOf).toList();
+                        case "host" -> request.server.hasOnlyExactNames() ? request.server.hostNames : List.of();
+                        default -> List.of();
+                    };
+            fixed = texts.isEmpty() || texts.size() > MAX_DESTINATIONS
+                    ? fixed.plus(value)
+                    : fixed.plus(oneOf(value, texts));
+        }
+        return fixed;
+    }
+
+    private String oneOf(ValueTemplate value, List<String> texts) {
+        for (String text : texts.subList(0, texts.size() - 1)) {
+            if (new IfConditions(request, pass).isEqual(value, text)) {
+                return text;
+            }
+        }
+        return texts.getLast();
     }
 
     /** Whether what follows the fixed start of a URL may be more of its host, and not its path. */

@@ -17,7 +17,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -58,7 +57,7 @@ final class ResponseFilters {
         withBodyLimit(route);
         boolean hasOwnBody = route.get("respond") instanceof OutputMap respond && respond.has("body");
         if (!hasOwnBody && (!request.isErrorPage || scope.isOn("recursive_error_pages"))) {
-            errorPages(route);
+            new NginxErrorPages(request, route).add();
         }
         return route;
     }
@@ -74,6 +73,10 @@ final class ResponseFilters {
 
     static String headerName(NginxDirective directive) {
         String name = directive.arg(0);
+        if (name.endsWith(":") && directive.args().size() > 1) {
+            directive.entry().differs("Headgate leaves out the colon after the name, which nginx sends twice.");
+            name = name.substring(0, name.length() - 1);
+        }
         if (!TextRule.TOKEN.accepts(name)) {
             throw new UntranslatableException(directive, "The name is not a valid header name.");
         }
@@ -158,11 +161,12 @@ final class ResponseFilters {
             return;
         }
         if (name.equals("content-type") && route.has("respond") && !hasKnownType(route)) {
-            if (route.map("respond").has("body")) {
+            if (route.map("respond").has("body")
+                    || route.map("headers").map("response").map("set").has(name)) {
                 header.entry().differs("Headgate sends only this type. nginx sends default_type as well.");
             }
             boolean isValid = value.isLiteral() && TextRule.CONTENT_TYPE.accepts(value.text());
-            (isValid
+            (isValid && route.map("respond").has("body")
                             ? route.map("respond")
                             : route.map("headers").map("response").map("set"))
                     .put(name, value);
@@ -229,6 +233,10 @@ final class ResponseFilters {
             }
             String[] parts = line.split(":", 2);
             String value = parts.length == 2 && directive.name().equals("more_set_headers") ? parts[1] : "";
+            if (parts.length == 1 && !TextRule.TOKEN.accepts(line.strip())) {
+                directive.entry().differs("As in nginx, text with a space and no colon sets no header.");
+                continue;
+            }
             var header = new NginxDirective(
                     directive.name(), List.of(parts[0].strip(), value), List.of(), directive.entry());
             if (!ReservedHeaders.isManaged(headerName(header))) {
@@ -241,14 +249,17 @@ final class ResponseFilters {
     }
 
     private void expires(OutputMap route, NginxDirective expires) {
-        ValueTemplate value = request.expand(expires, expires.arg(0));
+        ValueTemplate value = request.expand(expires, expires.lastArg());
+        if (expires.args().size() > 1) {
+            expires.entry().differs("The lifetime starts with the response, not at the time of modification.");
+        }
         PathCaptures.requireKnown(expires, value);
         var unsupported = new UntranslatableException(expires, "Set expires to a fixed time after the request.");
         ValueTemplate lifetime = request.server
                 .translation
                 .lookups
                 .converted(value, "expires", text -> {
-                    if (text.equals("modified") || text.startsWith("@")) {
+                    if (text.startsWith("@")) {
                         throw unsupported;
                     }
                     // nginx ignores a variable whose value is not a time.
@@ -323,61 +334,5 @@ final class ResponseFilters {
                 .map(limit -> NginxValues.bytes(limit, limit.arg(0)))
                 .orElse(1L << 20);
         return bytes > 0 && !route.has("max-body") ? route.put("max-body", Units.size(bytes)) : route;
-    }
-
-    private void errorPages(OutputMap route) {
-        Optional<String> module = LocationTranslator.pass(scope)
-                .or(() -> LocationTranslator.pass(request.location()))
-                .filter(_ -> route.has("pool"))
-                .map(ProxyPass::module);
-        boolean intercepts = module.isPresent() && scope.isOn(module.get() + "_intercept_errors");
-        Set<Integer> taken = new HashSet<>();
-        if (route.get("cgi") instanceof OutputMap
-                && !intercepts
-                && scope.own("try_files").isEmpty()
-                && request.ifMissing == null) {
-            // Headgate's 404 for a missing script stands for that of the endpoint.
-            taken.add(404);
-        }
-        for (NginxDirective page : scope.all("error_page")) {
-            attempt(() -> errorPage(page, taken)
-                    .ifPresent(
-                            entry -> route.add("error-pages", intercepts ? entry.put("from-endpoints", true) : entry)));
-        }
-    }
-
-    private Optional<OutputMap> errorPage(NginxDirective page, Set<Integer> taken) {
-        String target = page.arg(Math.max(1, page.args().size() - 1));
-        String as = page.arg(page.args().size() - 2);
-        var entry = new OutputMap();
-        List<Integer> without = new ArrayList<>();
-        for (String text : page.use().args().subList(0, page.args().size() - (as.startsWith("=") ? 2 : 1))) {
-            int status = NginxValues.number(page, text);
-            if (status < 400 || status > 599 || (status >= 494 && status <= 497)) {
-                without.add(status);
-            } else if (taken.add(status)) {
-                entry.add("status", status);
-            }
-        }
-        for (int status : without) {
-            String message = "Headgate has no error page for the status " + status + ".";
-            if (entry.isEmpty()) {
-                page.entry().unsupported(message);
-            } else {
-                page.entry().differs(message);
-            }
-        }
-        if (entry.isEmpty()) {
-            return Optional.empty();
-        }
-        int status = as.matches("=.+") ? NginxValues.number(page, as.substring(1)) : 0;
-        var location = new LocationTranslator(request);
-        if (target.matches("(?s)(https?|\\$scheme):.*") || NginxAuthentication.isServicesLocation(request, target)) {
-            int redirect = RewriteScript.isRedirect(status) ? status : 302;
-            return Optional.of(entry.put("internal-redirect", location.redirectTarget(page, redirect))
-                    .put("as", "target"));
-        }
-        entry.put("internal-redirect", location.target(page, target));
-        return Optional.of(as.startsWith("=") ? entry.put("as", status == 0 ? "target" : (Object) status) : entry);
     }
 }

@@ -5,6 +5,7 @@ import io.headgate.importer.match.PrefixIndex;
 import io.headgate.importer.match.SearchRegex;
 import io.headgate.importer.nginx.ScriptIndex.Redirects;
 import io.headgate.importer.nginx.UntranslatableException.UndecidablePathException;
+import io.headgate.importer.nginx.catalog.DirectiveCatalog;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.output.ValueTemplate;

@@ -186,6 +186,14 @@ final class ServerTranslator {
         return found;
     }
 
+    List<Integer> ports() {
+        return listeners.stream().map(NginxListener::port).distinct().toList();
+    }
+
+    boolean hasTls() {
+        return listeners.stream().anyMatch(NginxListener::isTls);
+    }
+
     RequestCondition onListeners(boolean isTls) {
         return onListeners(listener -> listener.isTls() == isTls);
     }
@@ -227,6 +235,10 @@ final class ServerTranslator {
 
     boolean hasInternalLocations() {
         return directiveNames.contains("internal");
+    }
+
+    boolean hasBasicAuthentication() {
+        return directiveNames.contains("auth_basic") || scope.find("auth_basic").isPresent();
     }
 
     boolean hasEndpoints() {

@@ -180,7 +180,13 @@ final class StaticContent {
                 if (name.startsWith("/")) {
                     files.put("no-index", location.target(index, name));
                 } else if (name.contains("$") || name.contains("/")) {
-                    index.entry().unsupported("An index is a fixed file name, without a directory.");
+                    if (files.has("no-index")) {
+                        index.entry().unsupported("Only one index may have a variable or a directory.");
+                    } else {
+                        files.put("no-index", location.target(index, "${uri}" + name));
+                        index.entry()
+                                .differs("Headgate tries " + name + " last, and responds with 404 if it is missing.");
+                    }
                 } else if (!names.contains(name)) {
                     names.add(name);
                 }
@@ -224,6 +230,13 @@ final class StaticContent {
             charset.entry().unsupported("Name a fixed character set.");
             return Optional.empty();
         }
+        request.scope.use("source_charset").ifPresent(source -> {
+            if (charset != null
+                    && !charset.arg(0).equals("off")
+                    && !source.arg(0).equalsIgnoreCase(charset.arg(0))) {
+                source.entry().unsupported("Headgate does not convert bodies. Convert the files.");
+            }
+        });
         return Optional.ofNullable(charset).map(it -> it.arg(0)).filter(name -> !name.equals("off"));
     }
 

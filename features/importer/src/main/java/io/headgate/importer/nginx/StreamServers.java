@@ -144,7 +144,7 @@ final class StreamServers {
                 .filter(log -> !log.use().arg(0).equals("off"))
                 .forEach(log -> log.entry().differs("Headgate counts TCP and UDP sessions, but does not log them."));
         if (listens.stream().anyMatch(listen -> listen.args().contains("proxy_protocol"))) {
-            new NginxListeners(translation).trustedProxies(listener, List.of(server), listens);
+            translation.realIp.addTo(listener, List.of(server), listens);
         }
         Duration idle = server.use("proxy_timeout").map(NginxValues::time).orElse(PROXY_TIMEOUT);
         listener.map("timeouts").put("idle", NginxListeners.atLeastASecond(idle));

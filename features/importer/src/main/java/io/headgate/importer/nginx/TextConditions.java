@@ -63,8 +63,8 @@ final class TextConditions {
             if (!isTestable(name)) {
                 throw new UntranslatableException(
                         directive, "A route cannot test the time, the request id or the path from before a rewrite.");
-            } else if (name.equals("client")) {
-                translation.access.requireSameClient(request);
+            } else if (name.equals("client") || (name.equals("peer") && translation.realIp.isLookedUp(request.scope))) {
+                translation.realIp.requireSameClient(request);
             }
         }
     }

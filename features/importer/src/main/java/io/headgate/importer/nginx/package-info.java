@@ -18,7 +18,7 @@
  *   <tr><td>location<td>{@code ServerTranslator}, {@code LocationTranslator}
  *   <tr><td>rewrite, return, if<td>{@code RewriteScript}, {@code IfConditions}, {@code DeferredIfs}
  *   <tr><td>variables, map, geo<td>{@code NginxVariables}, {@code MapBlock}, {@code ValueSelection}
- *   <tr><td>allow, deny, authentication<td>{@code NginxAccess}, {@code NginxAuthentication}
+ *   <tr><td>allow, deny, authentication<td>{@code NginxAccess}, {@code RealIp}, {@code NginxAuthentication}
  *   <tr><td>the response<td>{@code ProxyPass}, {@code CgiPass}, {@code StaticContent}, {@code ResponseFilters}
  * </table>
  *

@@ -421,11 +421,12 @@ final class NginxImporterTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"allow 10.0.0.0/8; deny all;", "if ($office = 0) { return 403; }"})
-    void rulesOnAnAddressFromAHeaderThatHeadgateIgnoresDenyTheirRoute(String rules) throws IOException {
+    void rulesOnAnAddressFromAChainThatHeadgateCannotFollowDenyTheirRoute(String rules) throws IOException {
         ImportResult result = imported("""
                 geo $office { default 0; 10.0.0.0/8 1; }
                 set_real_ip_from 10.0.0.5;
-                real_ip_header CF-Connecting-IP;
+                real_ip_header X-Original-Forwarded-For;
+                real_ip_recursive on;
                 location /private { %s %s }
                 location / { %s }
                 """.formatted(rules, PASS, PASS));

@@ -100,8 +100,8 @@ final class NginxOperationTest {
                 """.formatted(PASS);
 
         assertThat(output(source))
-                .contains(
-                        "${endpoint-header.x-user} ${response-header.x-user} ${map.server-protocol} ${map.forwarded-for}")
+                .contains("${endpoint-header.x-user} ${response-header.x-user} ${map.server-protocol}"
+                        + " ${map.forwarded-for}")
                 .contains("${endpoint-header.x-no-log}", "HTTP/2.0", "${header.x-forwarded-for} ${client}");
         assertThat(reported(source, Verdict.DIFFERS)).isEmpty();
     }

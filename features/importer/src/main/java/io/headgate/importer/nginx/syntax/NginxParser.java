@@ -7,7 +7,6 @@ import io.headgate.importer.source.Ledger;
 import io.headgate.importer.source.SourceException;
 import io.headgate.importer.source.SourceFiles;
 import io.headgate.importer.source.SourceLine;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,9 +27,6 @@ public final class NginxParser {
     /** Blocks whose lines are data. They share the block's entry in the ledger. */
     private static final Set<String> TABLES = Set.of("map", "geo", "types", "split_clients", "charset_map");
 
-    private static final Set<String> SITE_DIRECTORIES = Set.of("sites-available", "sites-enabled", "conf.d", "http.d");
-    private static final List<String> USUAL_PREFIXES = List.of("/etc/nginx/", "/usr/local/nginx/conf/");
-
     /**
      * Where a statement is.
      *
@@ -41,7 +37,8 @@ public final class NginxParser {
     private final SourceFiles files;
     private final Ledger ledger;
     private final Path file;
-    private final Path prefix;
+    private final IncludeResolver resolver;
+    private final List<NginxDirective> missing = new ArrayList<>();
 
     /** The files that the table being read has included. */
     private final List<IncludedRows> includedRows = new ArrayList<>();
@@ -55,15 +52,17 @@ public final class NginxParser {
         this.files = files;
         this.ledger = ledger;
         this.file = file;
-        Path directory = file.resolveSibling("");
-        boolean isSite = SITE_DIRECTORIES.contains(
-                String.valueOf(directory.toAbsolutePath().normalize().getFileName()));
-        prefix = isSite ? directory.resolve("..").normalize() : directory;
+        resolver = new IncludeResolver(file, files);
     }
 
     /** Returns the directory of nginx.conf, where relative names of files start. */
     public Path prefix() {
-        return prefix;
+        return resolver.prefix();
+    }
+
+    /** Returns the includes for which {@link #parse} has found no file. */
+    public List<NginxDirective> missingIncludes() {
+        return List.copyOf(missing);
     }
 
     /**
@@ -84,10 +83,7 @@ public final class NginxParser {
             if (directive.name().equals("include")) {
                 boolean isInLocation =
                         opened != null && opened.words().getFirst().equals("location");
-                directives.addAll(
-                        isInLocation && isInMissingDirectory(directive.arg(0), statement.at())
-                                ? List.of(directive)
-                                : include(directive, statement.at(), nesting));
+                directives.addAll(include(directive, statement.at(), nesting, isInLocation));
             } else {
                 directives.add(directive);
                 rowCount++;
@@ -136,12 +132,16 @@ public final class NginxParser {
                 .collect(Collectors.joining(" "));
     }
 
-    private List<NginxDirective> include(NginxDirective include, SourceLine at, Nesting nesting) {
+    private List<NginxDirective> include(NginxDirective include, SourceLine at, Nesting nesting, boolean isInLocation) {
         String pattern = include.arg(0);
         if (include.args().size() > 1) {
             throw include.invalid("too many arguments. Is a semicolon missing?");
         }
-        List<Path> found = find(pattern, at);
+        if (StockFiles.loadsModules(pattern) && nesting.blocks() == 0) {
+            include.entry().unnecessary("Its files only load nginx's modules.");
+            return List.of();
+        }
+        List<Path> found = resolver.find(pattern, include.entry());
         List<NginxDirective> directives = new ArrayList<>();
         for (Path path : found) {
             int depth = nesting.includes() + 1;
@@ -162,12 +162,17 @@ public final class NginxParser {
             include.entry().differs("It includes no directives now, and later changes have no effect.");
         }
         if (found.isEmpty() && SourceFiles.isGlob(pattern)) {
+            missing.add(include);
+            if (isInLocation && resolver.mayMatchElsewhere(pattern)) {
+                return List.of(include);
+            }
             include.entry().differs("No file on this machine matches the pattern, so nothing is included.");
             return List.of();
         }
         if (found.isEmpty()) {
             Optional<String> stock = StockFiles.text(pattern);
             if (stock.isEmpty()) {
+                missing.add(include);
                 return List.of(include);
             }
             directives.addAll(
@@ -199,33 +204,5 @@ public final class NginxParser {
                 directive.args().contains("permanent") || directive.args().contains("redirect");
             default -> false;
         };
-    }
-
-    /** Whether a pattern looks in a directory that has not been copied to this machine. */
-    private boolean isInMissingDirectory(String pattern, SourceLine at) {
-        String directory = pattern.substring(0, pattern.lastIndexOf('/') + 1);
-        return SourceFiles.isGlob(pattern)
-                && directory.matches("[\\w./-]+")
-                && find(pattern, at).isEmpty()
-                && !Files.isDirectory(prefix.resolve(directory))
-                && USUAL_PREFIXES.stream()
-                        .noneMatch(usual -> Files.isDirectory(prefix.resolve(directory.replace(usual, ""))));
-    }
-
-    /** A copy of nginx's directory is searched first: its absolute includes mean the copy, not this machine's files. */
-    private List<Path> find(String pattern, SourceLine at) {
-        for (String usual : USUAL_PREFIXES) {
-            if (pattern.startsWith(usual)) {
-                List<Path> copies = files.find(prefix, pattern.substring(usual.length()), at);
-                if (!copies.isEmpty() && copies.stream().noneMatch(this::isMainFile)) {
-                    return copies;
-                }
-            }
-        }
-        return files.find(prefix, pattern, at);
-    }
-
-    private boolean isMainFile(Path path) {
-        return path.toAbsolutePath().normalize().equals(file.toAbsolutePath().normalize());
     }
 }

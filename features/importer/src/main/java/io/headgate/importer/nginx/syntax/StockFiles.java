@@ -17,9 +17,15 @@ final class StockFiles {
 
     private StockFiles() {}
 
+    /** Whether a pattern names the files with which Debian, Red Hat or Alpine load the installed modules. */
+    static boolean loadsModules(String pattern) {
+        return pattern.matches("(.*/)?modules-enabled/[^/]+|/(etc|usr/share)/nginx/modules/[^/]+");
+    }
+
     static Optional<String> text(String path) {
         return Optional.ofNullable(
-                switch (path.substring(path.lastIndexOf('/') + 1)) {
+                switch (path.substring(path.lastIndexOf('/') + 1).replaceFirst("\\.default$", "")) {
+                    case "scgi_params", "koi-utf", "koi-win", "win-utf", "le_http_01_cert_challenge.conf" -> "";
                     case "mime.types" -> "types { application/javascript js; image/x-icon ico; }";
                     case "fastcgi_params" -> CGI_PARAMS;
                     case "fastcgi.conf" -> SCRIPT_PARAMS;

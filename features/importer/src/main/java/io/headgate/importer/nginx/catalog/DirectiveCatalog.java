@@ -1,17 +1,18 @@
-package io.headgate.importer.nginx;
+package io.headgate.importer.nginx.catalog;
 
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.source.Ledger;
 import io.headgate.importer.source.Verdict;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
  * The directives that the importer knows, and its verdict on those that the translation does not read. A directive is
  * unnecessary only if no client or application can tell that it is missing; see {@link FixedSettings}. Stateless.
  */
-final class DirectiveCatalog {
+public final class DirectiveCatalog {
     /** Names may start or end with {@code *}. The first group that matches a name counts. */
     private record Group(Verdict verdict, String message, Pattern names) {
         Group(Verdict verdict, String message, String names) {
@@ -45,6 +46,7 @@ final class DirectiveCatalog {
                     auth_request_set limit_conn_dry_run access_log log_format *_buffering autoindex autoindex_format
                     fancyindex stub_status underscores_in_headers ignore_invalid_headers max_headers sticky
                     http2_max_concurrent_streams proxy_ssl resolver ssl_alpn ssl_handshake_timeout
+                    empty_gif health_check health_check_timeout match
                     """),
             unnecessary("Headgate manages its own threads, and the service manager its process.", """
                     pid daemon master_process worker_* events use multi_accept accept_mutex* lock_file env
@@ -90,10 +92,11 @@ final class DirectiveCatalog {
                     dav_* create_full_put_path min_delete_depth
                     """),
             unsupported("Headgate has no HTTP/3. Remove any Alt-Svc header that announces it.", "http3* quic_*"),
-            unsupported("Use the status and metrics of Headgate's admin listener.", """
-                    status_zone vhost_traffic_status*
+            unnecessary("Headgate counts the requests of every host and route.", """
+                    status_zone vhost_traffic_status_(zone|filter*|histogram_buckets|dump)
                     """),
-            unsupported("Give the pool a health check with the key health.", "health_check health_check_timeout match"),
+            unsupported("Use the status and metrics of Headgate's admin listener.", "vhost_traffic_status*"),
+            unsupported("Run the application in a server of its own, and forward to it.", "passenger_(?!enabled)*"),
             unsupported("Headgate does not add trailers. Use headers.response.", "add_trailer add_trailer_inherit"),
             unsupported("Write a jwt authenticator.", "auth_jwt_*"),
             unsupported("Headgate does not check endpoints against a CRL.", "*_ssl_crl"),
@@ -107,11 +110,45 @@ final class DirectiveCatalog {
                     js_shared_dict_zone js_fetch_* perl_modules perl_require perl
                     """),
             unsupported("Headgate has no equivalent.", """
-                    mail scgi_* memcached_* empty_gif userid* *_bind uwsgi_modifier* fastcgi_catch_stderr
+                    mail scgi_* memcached_* userid* *_bind uwsgi_modifier* fastcgi_catch_stderr
                     mirror_request_body auth_delay secure_link_md5 otel_* opentracing* early_hints add_header_inherit
                     *_pass_trailers upload_progress* track_uploads report_uploads pagespeed random_index
                     post_action uwsgi_string ssl_ech_file
                     """));
+
+    /** A feature that Headgate lacks, with the settings that do nothing until another directive uses it. */
+    private record Feature(Pattern settings, Predicate<NginxDirective> isTurnedOnBy, String reason) {
+        Feature(String settings, String switches, String reason) {
+            this(pattern(settings), isOn(pattern(switches)), reason);
+        }
+
+        private static Predicate<NginxDirective> isOn(Pattern names) {
+            return it -> names.matcher(it.name()).matches() && !it.args().contains("off");
+        }
+    }
+
+    private static final List<Feature> FEATURES = List.of(
+            new Feature(
+                    "(proxy|fastcgi|uwsgi)_(no_cache|cache|cache_(?!purge)*)",
+                    "(proxy|fastcgi|uwsgi)_cache",
+                    "no block turns a cache on"),
+            new Feature("ssi_*", "ssi", "no block turns ssi on"),
+            new Feature("sub_filter_*", "sub_filter", "no block has a sub_filter"),
+            new Feature("mp4_*", "mp4", "no block has mp4"),
+            new Feature("limit_rate_after", "limit_rate", "no block has a limit_rate"),
+            new Feature("dav_access create_full_put_path min_delete_depth", "dav_methods", "WebDAV is off"),
+            new Feature("charset_map", "(source|override)_charset", "no response is converted"),
+            new Feature("passenger_(?!enabled)*", "passenger_enabled", "no block turns Passenger on"),
+            new Feature("lua_*", "*_by_lua*", "no block has a script"),
+            new Feature(
+                    pattern("http3* quic_*"),
+                    it -> it.name().equals("listen") && it.args().contains("quic"),
+                    "no server listens for QUIC"),
+            new Feature(
+                    pattern("geoip_*"),
+                    it -> it.args().stream().anyMatch(arg -> arg.contains("geoip_"))
+                            || it.name().equals("geoip2"),
+                    "no directive reads its variables"));
 
     /** Common directives by the number of arguments that they take at most. */
     private static final List<Pattern> MOST_ARGUMENTS = List.of(
@@ -148,7 +185,7 @@ final class DirectiveCatalog {
     }
 
     /** Whether the importer knows that a directive does not restrict access, or translates the restriction. */
-    static boolean knows(NginxDirective directive) {
+    public static boolean knows(NginxDirective directive) {
         return group(directive.name()).isPresent()
                 || FixedSettings.of(directive.name()).isPresent();
     }
@@ -157,7 +194,7 @@ final class DirectiveCatalog {
      * Rejects a directive that has too many arguments. A missing semicolon would otherwise hide the next directive,
      * which may be a restriction.
      */
-    static void checkArguments(NginxDirective block) {
+    public static void checkArguments(NginxDirective block) {
         for (NginxDirective directive : block.children()) {
             List<String> args = directive.args();
             for (int most = 0; most < MOST_ARGUMENTS.size(); most++) {
@@ -177,7 +214,7 @@ final class DirectiveCatalog {
     }
 
     /** Returns the advice for a directive that the importer does not know. */
-    static String advice(NginxDirective unknown) {
+    public static String advice(NginxDirective unknown) {
         String name = unknown.name();
         if (name.equals("include")) {
             return "The file does not exist on this machine. Copy it here and import again.";
@@ -190,19 +227,17 @@ final class DirectiveCatalog {
     }
 
     /** Gives a verdict to each directive in a block that the translation has left without one. */
-    static void settle(NginxDirective block) {
-        boolean hasCache = block.descendants()
-                .anyMatch(it -> it.name().endsWith("_cache")
-                        && isCacheSetting(it)
-                        && !it.args().contains("off"));
-        block.descendants()
-                .filter(it -> !hasCache && isCacheSetting(it))
-                .forEach(it -> it.entry().unnecessary("It has no effect, because no block turns a cache on."));
+    public static void settle(NginxDirective block) {
+        List<NginxDirective> all = block.descendants().toList();
+        for (Feature feature : FEATURES) {
+            List<NginxDirective> settings = all.stream()
+                    .filter(it -> feature.settings().matcher(it.name()).matches())
+                    .toList();
+            if (!settings.isEmpty() && all.stream().noneMatch(feature.isTurnedOnBy())) {
+                settings.forEach(it -> it.entry().unnecessary("It has no effect, because " + feature.reason() + "."));
+            }
+        }
         settleChildren(block);
-    }
-
-    private static boolean isCacheSetting(NginxDirective directive) {
-        return directive.name().matches("(proxy|fastcgi|uwsgi)_(no_cache|cache|cache_(?!purge).*)");
     }
 
     private static void settleChildren(NginxDirective block) {
@@ -210,7 +245,7 @@ final class DirectiveCatalog {
             if (!directive.entry().hasVerdict()) {
                 settle(directive, block.entry().isUntranslated());
             }
-            if (directive.name().equals("acme_issuer")) {
+            if (directive.name().matches("acme_issuer|match")) {
                 // The names in this block mean nothing outside it.
                 directive.children().stream()
                         .filter(setting -> !setting.entry().hasVerdict())
@@ -218,6 +253,15 @@ final class DirectiveCatalog {
             }
             settleChildren(directive);
         }
+    }
+
+    /** Returns the argument with which a directive that Headgate lacks changes nothing. */
+    private static String neutralValue(String name) {
+        return switch (name) {
+            case "mirror_request_body", "add_header_inherit" -> "on";
+            case "auth_delay" -> "0s";
+            default -> name.matches(".*_rate|uwsgi_modifier.") ? "0" : "off";
+        };
     }
 
     private static void settle(NginxDirective directive, boolean isInUntranslatedBlock) {
@@ -232,7 +276,7 @@ final class DirectiveCatalog {
             entry.unsupported(advice(directive));
         } else if (group.verdict() == Verdict.UNNECESSARY) {
             entry.unnecessary(group.message());
-        } else if (directive.args().equals(List.of("off"))) {
+        } else if (directive.args().equals(List.of(neutralValue(directive.name())))) {
             entry.unnecessary("That is what Headgate does.");
         } else {
             entry.unsupported(group.message());

@@ -1,4 +1,4 @@
-package io.headgate.importer.nginx;
+package io.headgate.importer.nginx.catalog;
 
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import java.util.List;

@@ -1,0 +1,130 @@
+package io.headgate.importer.nginx;
+
+import io.headgate.importer.nginx.syntax.NginxDirective;
+import io.headgate.importer.nginx.syntax.NginxScope;
+import io.headgate.importer.nginx.syntax.NginxValues;
+import io.headgate.importer.output.OutputMap;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Translates the {@code error_page} directives that apply to one route. Used once. */
+final class NginxErrorPages {
+    private static final int NOT_MODIFIED = 304;
+
+    /** nginx's own codes, which it sends as 400. */
+    private static final int HEADERS_TOO_LARGE = 494;
+
+    private static final int HTTP_ON_TLS_PORT = 497;
+
+    private final SymbolicRequest request;
+    private final NginxScope scope;
+    private final OutputMap route;
+
+    /** Whether the pages also replace the responses of endpoints. */
+    private final boolean intercepts;
+
+    private final Set<Integer> taken = new HashSet<>();
+
+    NginxErrorPages(SymbolicRequest request, OutputMap route) {
+        this.request = request;
+        this.route = route;
+        scope = request.scope;
+        intercepts = LocationTranslator.pass(scope)
+                .or(() -> LocationTranslator.pass(request.location()))
+                .filter(pass -> route.has("pool") && scope.isOn(ProxyPass.module(pass) + "_intercept_errors"))
+                .isPresent();
+    }
+
+    void add() {
+        if (route.get("cgi") instanceof OutputMap
+                && !intercepts
+                && scope.own("try_files").isEmpty()
+                && request.ifMissing == null) {
+            // Headgate's 404 for a missing script stands for that of the endpoint.
+            taken.add(404);
+        }
+        scope.all("error_page").forEach(page -> ResponseFilters.attempt(() -> add(page)));
+    }
+
+    private void add(NginxDirective page) {
+        String target = page.arg(Math.max(1, page.args().size() - 1));
+        String as = page.arg(page.args().size() - 2);
+        OutputMap entry = statuses(page, as.startsWith("="));
+        if (entry.isEmpty()) {
+            return;
+        }
+        int status = as.matches("=.+") ? NginxValues.number(page, as.substring(1)) : 0;
+        var location = new LocationTranslator(request);
+        if (NginxAuthentication.isServicesLocation(request, target) || redirectsClient(page, target)) {
+            int redirect = RewriteScript.isRedirect(status) ? status : 302;
+            entry.put("internal-redirect", location.redirectTarget(page, redirect))
+                    .put("as", "target");
+        } else {
+            entry.put("internal-redirect", location.target(page, target));
+            if (as.startsWith("=")) {
+                entry.put("as", status == 0 ? "target" : (Object) status);
+            }
+        }
+        route.add("error-pages", intercepts ? entry.put("from-endpoints", true) : entry);
+    }
+
+    /** nginx sends the client to any target that starts with neither a slash nor an at sign. */
+    private boolean redirectsClient(NginxDirective page, String target) {
+        return !target.matches("(?s)[/@].*")
+                && request.expand(page, target).toString().matches("(?s)(\\$\\{scheme}|[^/@$]).*");
+    }
+
+    /** Returns an entry with the statuses that the route can have, or an empty one. */
+    private OutputMap statuses(NginxDirective page, boolean changesStatus) {
+        var entry = new OutputMap();
+        List<Integer> without = new ArrayList<>();
+        boolean hasOthers = false;
+        for (String text : page.use().args().subList(0, page.args().size() - (changesStatus ? 2 : 1))) {
+            int status = NginxValues.number(page, text);
+            if (status < 300 || status > 599) {
+                throw page.invalid(text + " (expected: 300..599)");
+            }
+            boolean isOwnCode = status >= HEADERS_TOO_LARGE && status <= HTTP_ON_TLS_PORT;
+            hasOthers |= status >= 400 && !isOwnCode;
+            if (!taken.add(status)) {
+                continue;
+            }
+            if (isOwnCode ? mayReject(status) : status == NOT_MODIFIED && intercepts) {
+                without.add(status);
+            } else if (status >= 400 ? !isOwnCode : intercepts) {
+                entry.add("status", status);
+            } else if (redirectsWith(status) && changesStatus) {
+                without.add(status);
+            } else if (redirectsWith(status)) {
+                // A page would replace the Location too, which nginx keeps.
+                page.entry().differs("Headgate's own redirects do not get the page as their body.");
+            }
+        }
+        for (int status : without) {
+            String message = "Headgate has no error page for the status " + status + ".";
+            if (entry.isEmpty() && !hasOthers) {
+                page.entry().unsupported(message);
+            } else {
+                page.entry().differs(message);
+            }
+        }
+        return entry;
+    }
+
+    /** Whether the server can reject a request with one of nginx's own codes. */
+    private boolean mayReject(int code) {
+        return code == HEADERS_TOO_LARGE
+                || (request.server.hasTls()
+                        && (code == HTTP_ON_TLS_PORT || request.server.scope.isOn("ssl_verify_client")));
+    }
+
+    /** Whether the route itself may respond with a status below 400. */
+    private boolean redirectsWith(int status) {
+        Object action = route.has("redirect") ? route.get("redirect") : route.get("respond");
+        return action instanceof OutputMap fixed
+                ? Long.valueOf(status).equals(fixed.get("status"))
+                : status == 301 && route.has("files");
+    }
+}

@@ -1,0 +1,180 @@
+package io.headgate.importer.nginx;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.importer.ImportResult;
+import io.headgate.importer.source.Finding;
+import io.headgate.importer.source.Verdict;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the client's address behind a proxy, health checks, and rarer forms of common directives. */
+final class NginxDeploymentTest {
+    private static final String PASS = "proxy_pass http://10.0.0.1:9000;";
+    private static final String BEHIND_CDN = "set_real_ip_from 10.0.0.5; real_ip_header CF-Connecting-IP;";
+
+    @TempDir
+    private Path directory = Path.of("");
+
+    private ImportResult imported(String text) throws IOException {
+        ImportResult result =
+                ImportResult.of(new NginxImporter(), Files.writeString(directory.resolve("nginx.conf"), text));
+        assertThat(result.isValid())
+                .as("%s%n%s", result.problems(), result.yaml())
+                .isTrue();
+        return result;
+    }
+
+    /** Returns the output of a complete import on one line, without comments, quotes and commas. */
+    private String output(String text) throws IOException {
+        ImportResult result = imported(text);
+        assertThat(result.findings()).noneMatch(finding -> finding.verdict().compareTo(Verdict.DIFFERS) > 0);
+        return result.yaml().replaceAll("(?m)(^ *|  )#.*|\\{ | }|[,\"]", "").replaceAll("\\s+", " ");
+    }
+
+    private List<String> reported(String text, Verdict verdict) throws IOException {
+        return imported(text).findings().stream()
+                .filter(finding -> finding.verdict() == verdict)
+                .map(Finding::directive)
+                .toList();
+    }
+
+    @Test
+    void anAddressFromAnotherHeaderReachesLimitsLogsAndScripts() throws IOException {
+        String output = output(BEHIND_CDN + """
+                limit_req_zone $binary_remote_addr zone=each:1m rate=1r/s;
+                root /srv;
+                location ~ \\.php$ { limit_req zone=each; include fastcgi.conf; fastcgi_pass unix:/run/php.sock; }
+                """);
+
+        assertThat(output)
+                .contains("key: map:remote-addr", "${map.remote-addr} - ${auth.user}", "${header.cf-connecting-ip}")
+                .contains("REMOTE_ADDR: template: ${map.remote-addr}")
+                .doesNotContain("${client}");
+    }
+
+    @Test
+    void aHealthCheckAppliesToEveryPoolOfItsUpstream() throws IOException {
+        String output = output("""
+                upstream app { zone app 64k; server 10.0.0.1:80 slow_start=30s; server 10.0.0.2:80; }
+                match alive { status ! 301-303 400-599; body ~ "all fine"; }
+                server {
+                    status_zone site;
+                    location / { proxy_pass http://app; }
+                    location @check { proxy_pass http://app; health_check uri=/up interval=10 fails=3 match=alive; }
+                }
+                """);
+
+        assertThat(output)
+                .contains("http: /up", "status: 200-300304-399", "body: all fine", "interval: 10s", "unhealthy: 3")
+                .contains("when-all-down: refuse", "slow-start: 30s");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', tcp: true", "match=ping, tcp: send: PING expect: PONG", "udp, reply: false"})
+    void aStreamServerHasAHealthCheckToo(String options, String expected) throws IOException {
+        assertThat(output("""
+                        stream {
+                            upstream db { server 10.0.0.1:6379; }
+                            match ping { send PING; expect ~ PONG; }
+                            server { listen 6379 %s; proxy_pass db; health_check %s; }
+                        }
+                        """.formatted(options.equals("udp") ? options : "", options)))
+                .contains(expected);
+    }
+
+    @Test
+    void aTestThatAHealthCheckCannotMakeIsReported() throws IOException {
+        assertThat(reported("""
+                        upstream app { server 10.0.0.1:80; }
+                        match alive { status 200; header X-Ready = yes; }
+                        server { location / { proxy_pass http://app; health_check match=alive; } }
+                        """, Verdict.UNSUPPORTED)).containsExactly("header X-Ready = yes");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            empty_gif;                                              | content-type: image/svg+xml
+            root /srv; expires modified +2h;                        | expires: 2h
+            root /srv; charset utf-8; source_charset UTF-8;         | charset: utf-8
+            root /srv; index index.html public/start.html;          | ${path}public/start.html
+            root /srv; try_files $uri @absent;                      | status: 500
+            return 204 text;                                        | status: 204
+            more_set_headers "X-A b" "X-B: c"; return 204;          | x-b: c
+            limit_req zone=some; try_files /dev/null /other;        | limits: [some]
+            limit_req zone=some; proxy_pass http://app;             | key: map:outsider missing: skip
+            proxy_pass http://app;                                  | hash: cookie:SID
+            add_header X-A: b; return 204;                          | x-a: b
+            default_type text; return 200 a;                        | content-type: text/plain
+            return 301 https://$server_addr/;                       | location: template: https://${local-address}/
+            return 301 https://$http_x_forwarded_host/;             | https://${authority}/
+            proxy_pass $scheme://10.0.0.2:$server_port;             | endpoints: [10.0.0.2:80]
+            if ($binary = same) { return 410; }                     | status: 410
+            error_page 495 496 497 /tls.html; return 204;           | status: 204
+            """)
+    void rarerFormsAreTranslated(String directives, String expected) throws IOException {
+        assertThat(output("""
+                        geo $binary_remote_addr $binary { default same; 10.0.0.0/8 other; }
+                        geo $outside { default 1; 10.0.0.0/8 0; }
+                        map $outside $outsider { 0 ""; 1 $binary_remote_addr; }
+                        limit_req_zone $outsider zone=some:1m rate=1r/s;
+                        upstream app { hash $scheme$cookie_SID; server 10.0.0.1:80; }
+                        location /a/ { %s }
+                        """.formatted(directives))).contains(expected);
+    }
+
+    @Test
+    void theHostOfAServerWithExactNamesIsFixedText() throws IOException {
+        assertThat(output("""
+                        server { return 444; }
+                        server { server_name a.example b.example;
+                            location / { proxy_pass http://$host:81; }
+                            location /tls { proxy_pass https://10.0.0.1; proxy_ssl_name $host; }
+                        }
+                        """)).contains("[a.example:81]", "[b.example:81]", "server-name: a.example");
+    }
+
+    @Test
+    void aUserHeaderIsRemovedWhereAuthenticationIsOff() throws IOException {
+        assertThat(output("""
+                        auth_basic staff; auth_basic_user_file users; proxy_set_header X-User $remote_user;
+                        location / { %s }
+                        location /open { auth_basic off; %s }
+                        """.formatted(PASS, PASS))).contains("${auth.user}", "remove: [x-user]");
+    }
+
+    @Test
+    void aPageForClearTextOnATlsPortIsReported() throws IOException {
+        assertThat(reported(
+                        "server { listen 443 ssl; error_page 497 https://$host$request_uri; return 404; }",
+                        Verdict.UNSUPPORTED))
+                .containsExactly("error_page 497 https://$host$request_uri");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ssi_silent_errors on     | ssi on
+            lua_package_path /a      | log_by_lua_file /a
+            passenger_root /a        | passenger_enabled on
+            quic_retry on            | listen 443 quic
+            geoip_country /a.dat     | add_header X-A $geoip_country_code
+            """)
+    void theSettingOfAMissingFeatureCountsOnlyIfThatIsUsed(String setting, String use) throws IOException {
+        String source = "server { listen 80; " + setting + "; %s return 204; }";
+
+        assertThat(reported(source.formatted(""), Verdict.UNNECESSARY)).containsExactly(setting);
+        assertThat(reported(source.formatted(use + ";"), Verdict.UNSUPPORTED)).contains(setting);
+    }
+
+    @Test
+    void anIpv6AddressSharesTheListenerForAllIpv4Addresses() throws IOException {
+        assertThat(output("server { listen 80; return 401; } server { listen [::1]:80; location / { " + PASS + " } }"))
+                .contains("bind: :80", "${local-address}", "pool:");
+    }
+}
