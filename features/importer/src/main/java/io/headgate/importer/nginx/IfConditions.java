@@ -155,6 +155,7 @@ final class IfConditions {
             case "protocol" -> isProtocol(equal);
             case "host" -> matches(subject, "^" + WholeRegex.quote(text) + "$", /* ignoreCase= */ false);
             case "client" -> isClient(text);
+            case "tls-version" -> text.startsWith("TLSv") && holds(subject, text, /* isRegex= */ false);
             case "client-certificate.verify" -> hasVerifyResult(equal);
             default -> {
                 if (name.startsWith("cookie.")) {

@@ -58,6 +58,7 @@ final class NginxVariables {
             Map.entry("request_uri", "uri"),
             Map.entry("request_id", "request-id"),
             Map.entry("msec", "time"),
+            Map.entry("hostname", "hostname"),
             Map.entry("content_length", "header.content-length"),
             Map.entry("content_type", "header.content-type"));
 
@@ -233,17 +234,16 @@ final class NginxVariables {
                         ValueTemplate.EMPTY);
             case "http3", "quic" -> ValueTemplate.EMPTY;
             case "nginx_version" -> standIn(name, ValueTemplate.EMPTY, "Headgate does not reveal its version.");
-            case "hostname" ->
-                standIn(name, ValueTemplate.variable("local-address"), "Headgate sends its local address instead.");
+
             case "date_gmt", "date_local", "time_local", "time_iso8601" ->
                 directive.name().equals("add_header") && directive.arg(0).equalsIgnoreCase("last-modified")
                         ? standIn(name, ValueTemplate.EMPTY, "The header is removed, which also prevents caching.")
-                        : PathCaptures.unknown("$" + name);
+                        : time(name);
             case "invalid_referer" -> ValueTemplate.literal(ValidReferers.accept(request) ? "" : "1");
-            case "ssl_protocol" ->
-                isTls(request)
-                        ? ValueTemplate.literal("TLSv").plus(PathCaptures.unknown("$ssl_protocol"))
-                        : ValueTemplate.EMPTY;
+            case "ssl_protocol" -> isTls(request) ? ValueTemplate.variable("tls-version") : ValueTemplate.EMPTY;
+            case "ssl_cipher" -> standIn(name, ValueTemplate.variable("tls-cipher"), "Headgate sends the IANA name.");
+            case "upstream_addr", "upstream_status", "upstream_header_time", "upstream_response_time", "request_time" ->
+                ofExchange(request, name);
             case "server_name" -> serverName(request);
             case "ssl_server_name" -> {
                 // A client chooses its Host freely, so that must not stand in for the name in a condition.
@@ -268,6 +268,38 @@ final class NginxVariables {
                         : groupOfMap(name);
             }
         };
+    }
+
+    private static ValueTemplate time(String name) {
+        return switch (name) {
+            case "time_local" -> ValueTemplate.variable("time-local");
+            case "time_iso8601" -> ValueTemplate.variable("time-iso");
+            default -> PathCaptures.unknown("$" + name);
+        };
+    }
+
+    /** Returns a variable that describes the request to the endpoint, or the time until the response. */
+    private ValueTemplate ofExchange(SymbolicRequest request, String name) {
+        boolean isUpstream = name.startsWith("upstream_");
+        if (!SEE_RESPONSE.contains(directive.name())) {
+            return isUpstream && isBeforeAttempt(request)
+                    ? ValueTemplate.EMPTY
+                    : PathCaptures.unknown("$" + name + " here");
+        } else if (isUpstream && pass(request).isEmpty()) {
+            return ValueTemplate.EMPTY;
+        } else if (name.equals("upstream_addr")) {
+            directive.entry().differs("$upstream_addr has only the last attempt, and the server as it is configured.");
+            return ValueTemplate.variable("endpoint");
+        } else if (name.equals("upstream_status")) {
+            directive.entry().differs("$upstream_status is the status of the response.");
+            return ValueTemplate.variable("status");
+        }
+        directive.entry().differs("$" + name + " is the time from the request's headers to the response's.");
+        return ValueTemplate.variable("duration");
+    }
+
+    private static Optional<NginxDirective> pass(SymbolicRequest request) {
+        return LocationTranslator.pass(request.scope).or(() -> LocationTranslator.pass(request.location()));
     }
 
     /** Returns a stand-in that is good enough for a header or a body, but not for a condition or a path. */
@@ -317,8 +349,7 @@ final class NginxVariables {
         if (request == null) {
             return value;
         }
-        Optional<NginxDirective> pass =
-                LocationTranslator.pass(request.scope).or(() -> LocationTranslator.pass(request.location()));
+        Optional<NginxDirective> pass = pass(request);
         if (name.startsWith("upstream_")) {
             return pass.isEmpty() ? ValueTemplate.EMPTY : value;
         }

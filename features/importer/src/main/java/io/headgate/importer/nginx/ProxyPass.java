@@ -367,7 +367,10 @@ final class ProxyPass {
             settings.put("tls", pools.tls(scope, module, pass, url.destination()));
         }
         int defaultPort = module.equals("proxy") || module.equals("grpc") ? (url.isTls() ? 443 : 80) : 0;
-        return pools.pool(pass, url.destination(), defaultPort, settings.putAll(pools.settings(scope, module)));
+        settings.putAll(pools.settings(scope, module));
+        // nginx's read timeout, which the route has as per-try-timeout, also bounds each pause within a body.
+        settings.map("timeouts").put("read", "per-try");
+        return pools.pool(pass, url.destination(), defaultPort, settings);
     }
 
     /**
@@ -446,7 +449,7 @@ final class ProxyPass {
     private void timeouts() {
         scope.use(module + "_read_timeout").ifPresent(directive -> {
             Duration timeout = NginxValues.time(directive);
-            directive.entry().differs("It ends with the response's headers. Set timeout to bound a body that stalls.");
+
             if (timeout.toSeconds() != 60) {
                 route.put("per-try-timeout", NginxListeners.atLeastASecond(timeout));
             }

@@ -18,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Translates {@code set_real_ip_from} and {@code real_ip_header}, which decide the value of {@code $remote_addr}.
@@ -88,7 +89,11 @@ final class RealIp {
         boolean hasSameProxies = networks(server).equals(trusted);
         boolean isSame = server.all(FROM).isEmpty()
                 || (hasSameProxies && header.matches("(?i)x-forwarded-for|" + PROXY_PROTOCOL));
-        if ((!isSame || !nested.isEmpty())
+        // Headgate always searches recursively, which lets a client within the trusted networks choose its address.
+        boolean isWeaker = !isRecursive
+                && !server.all(FROM).isEmpty()
+                && (trusted.stream().anyMatch(network -> network.endsWith("/0")) || restrictsByAddress(server));
+        if ((!isSame || isWeaker || !nested.isEmpty())
                 && !hasProxyProtocol
                 && canLookUp(server)
                 && nested.stream().allMatch(RealIp::canLookUp)) {
@@ -118,6 +123,22 @@ final class RealIp {
             location.own(FROM, HEADER)
                     .forEach(it -> it.entry().unsupported("Add the network to the listener's trusted-proxies."));
         }
+    }
+
+    private boolean restrictsByAddress(NginxScope server) {
+        return Stream.of("allow", "deny", "limit_req", "limit_conn", "geo")
+                        .anyMatch(name -> !translation.top.own(name).isEmpty())
+                || translation.top.own("map").stream().anyMatch(RealIp::testsAddress)
+                || server.block().descendants().anyMatch(RealIp::testsAddress);
+    }
+
+    private static boolean testsAddress(NginxDirective directive) {
+        return switch (directive.name()) {
+            case "allow", "deny" -> !directive.args().contains("all");
+            case "limit_req", "limit_conn" -> true;
+            case "if", "set", "map" -> directive.args().stream().anyMatch(arg -> arg.contains("remote_addr"));
+            default -> false;
+        };
     }
 
     private static void addLocationsWithSettings(NginxScope outer, List<NginxScope> found) {

@@ -177,8 +177,10 @@ final class StaticContent {
         List<String> names = new ArrayList<>();
         for (NginxDirective index : scope.all("index")) {
             for (String name : index.use().args()) {
-                if (name.startsWith("/")) {
+                if (name.matches("/.*|\\$(document_)?uri\\b.*")) {
+                    // nginx redirects to an absolute name without a test, so it tries no later one.
                     files.put("no-index", location.target(index, name));
+                    break;
                 } else if (name.contains("$") || name.contains("/")) {
                     if (files.has("no-index")) {
                         index.entry().unsupported("Only one index may have a variable or a directory.");

@@ -71,7 +71,8 @@ final class TextConditions {
 
     static boolean isTestable(String variable) {
         return !PathCaptures.isUnknown(variable)
-                && !List.of("request-id", "time", Lookups.SENT_PATH).contains(variable);
+                && !List.of("request-id", "time", "time-local", "time-iso", Lookups.SENT_PATH)
+                        .contains(variable);
     }
 
     /** Returns a test for the texts that a template may have, given the conditions on it that hold. */

@@ -59,6 +59,21 @@ final class NginxDeploymentTest {
                 .doesNotContain("${client}");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "10.0.0.0/8, '', false",
+        "0.0.0.0/0, '', true",
+        "10.0.0.0/8, deny 192.0.2.1;, true",
+        "10.0.0.0/8, deny 192.0.2.1; real_ip_recursive on;, false"
+    })
+    void onlyTheLastForwardedAddressCountsWhereAClientCouldGainFromAnother(String proxies, String more, boolean hasMap)
+            throws IOException {
+        String output = output("set_real_ip_from %s; real_ip_header X-Forwarded-For; %s location / { %s }"
+                .formatted(proxies, more, PASS));
+
+        assertThat(output.contains("${map.remote-addr}")).isEqualTo(hasMap);
+    }
+
     @Test
     void aHealthCheckAppliesToEveryPoolOfItsUpstream() throws IOException {
         String output = output("""
@@ -104,6 +119,7 @@ final class NginxDeploymentTest {
             root /srv; expires modified +2h;                        | expires: 2h
             root /srv; charset utf-8; source_charset UTF-8;         | charset: utf-8
             root /srv; index index.html public/start.html;          | ${path}public/start.html
+            root /srv; index a.html $uri b.html;                    | index: [a.html]
             root /srv; try_files $uri @absent;                      | status: 500
             return 204 text;                                        | status: 204
             more_set_headers "X-A b" "X-B: c"; return 204;          | x-b: c
@@ -116,6 +132,11 @@ final class NginxDeploymentTest {
             return 301 https://$http_x_forwarded_host/;             | https://${authority}/
             proxy_pass $scheme://10.0.0.2:$server_port;             | endpoints: [10.0.0.2:80]
             if ($binary = same) { return 410; }                     | status: 410
+            proxy_pass http://app;                                  | read: per-try
+            fastcgi_pass app; root /srv; fastcgi_read_timeout 5m;   | read: per-try
+            add_header X-A $upstream_addr/$request_time; proxy_pass http://app; | ${endpoint}/${duration}
+            add_header X-A a$upstream_addr; return 204;             | x-a: a
+            return 200 $hostname/$time_iso8601/$ssl_cipher;         | ${hostname}/${time-iso}/${tls-cipher}
             error_page 495 496 497 /tls.html; return 204;           | status: 204
             """)
     void rarerFormsAreTranslated(String directives, String expected) throws IOException {

@@ -87,14 +87,17 @@ final class NginxImporterTest {
                 .isEqualTo("""
                 # Imported from nginx.conf.
                 listeners:
-                  http: { bind: "0.0.0.0:80", timeouts: { head: 1m, idle: 75s, body: 1m }, header-underscores: drop }  # nginx.conf:1
+                  http: { bind: "0.0.0.0:80", timeouts: { head: 1m, idle: 75s, body: 1m }, header-underscores: drop }\
+                  # nginx.conf:1
                 hosts:
                   app.example.com:  # nginx.conf:1: server
                     aliases: ["*"]
-                    headers: { response: { remove: [x-accel-buffering, x-accel-charset, x-accel-expires, x-accel-limit-rate] } }
+                    headers: { response: { remove: [x-accel-buffering, x-accel-charset, \
+                x-accel-expires, x-accel-limit-rate] } }
                     routes: [{ pool: localhost-3000, buffer: true, max-body: 1MiB }]  # nginx.conf:4: location /
                 pools:
-                  localhost-3000: { timeouts: { connect: 1m }, endpoints: ["127.0.0.1:3000"] }  # nginx.conf:5
+                  localhost-3000: { timeouts: { connect: 1m, read: per-try }, endpoints: ["127.0.0.1:3000"] }\
+                  # nginx.conf:5
                 access-log: { path: "-", format: combined }
                 """);
         assertThat(result.isSuccess()).isTrue();
@@ -320,7 +323,7 @@ final class NginxImporterTest {
                 "return 403;",
                 "if ($http_x_a) { return 403; }",
                 "proxy_method POST;",
-                "proxy_set_header X-Cipher $ssl_cipher;",
+                "proxy_set_header X-Session $ssl_session_id;",
                 "access_by_lua_file check.lua;"
             })
     void anAuthRequestThatCannotBeRepeatedExactlyDeniesItsRoute(String directive) throws IOException {

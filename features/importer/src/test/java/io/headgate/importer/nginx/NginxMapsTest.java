@@ -185,13 +185,12 @@ final class NginxMapsTest {
                     add_header X-Node $hostname;
                     add_header X-Protocol $http2;
                     add_header Last-Modified $date_gmt;
-                    location /a { if ($hostname = a) { return 403; } }
+                    location /a { if ($ssl_cipher = a) { return 403; } }
                 }
                 """);
 
-        assertThat(output(result)).contains("${local-address}", "h2c", "remove: [last-modified]");
-        assertThat(reported(result, Verdict.DIFFERS))
-                .contains("add_header X-Node $hostname", "add_header Last-Modified $date_gmt");
+        assertThat(output(result)).contains("${hostname}", "h2c", "remove: [last-modified]");
+        assertThat(reported(result, Verdict.DIFFERS)).contains("add_header Last-Modified $date_gmt");
         assertThat(reported(result, Verdict.DENIED)).hasSize(1);
     }
 

@@ -176,9 +176,9 @@ final class NginxOperationTest {
     }
 
     @Test
-    void aReadTimeoutDoesNotCoverTheBody() throws IOException {
+    void aReadTimeoutAlsoCoversPausesInTheBody() throws IOException {
         assertThat(reported("location / { proxy_read_timeout 2s; " + PASS + " }", Verdict.DIFFERS))
-                .containsExactly("proxy_read_timeout 2s");
+                .isEmpty();
     }
 
     @Test
