@@ -4,6 +4,7 @@ import io.headgate.importer.caddy.syntax.CaddyDirective;
 import io.headgate.importer.caddy.syntax.CaddyValues;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
+import io.headgate.importer.source.UnsetVariables;
 import io.headgate.importer.tls.AcmeSettings;
 import io.headgate.importer.tls.CertifiedNames;
 import java.time.Duration;
@@ -114,6 +115,11 @@ final class AutomaticHttps {
                 : choosesAcme || module.isPresent() || !INTERNAL.matcher(name).matches();
         if (!isCertifiable || name.matches("[0-9.]+")) {
             return local(site);
+        }
+        if (!UnsetVariables.in(name).isEmpty()) {
+            site.block()
+                    .entry()
+                    .differs("The name is taken to be public. For another, change the host's tls to local.");
         }
         List<String> challenges = new ArrayList<>(CHALLENGES);
         Optional<OutputMap> dns = dnsChallenge(options);

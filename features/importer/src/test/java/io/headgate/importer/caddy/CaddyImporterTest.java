@@ -300,6 +300,7 @@ final class CaddyImporterTest {
                 "root /a; route {; file_server {; pass_thru; }; respond 410; } | no-index: { route: status-410 }",
                 "handle_path /a.txt {; root * /b/a.txt; file_server; } | path: /a.txt",
                 "abort /a | strict-paths: true",
+                "uri strip_prefix /a*; reverse_proxy a:1 | (?i:/a\\*)",
                 "request_header -X-In-*; reverse_proxy a:1 | remove-prefixes: [x-in-]",
                 "reverse_proxy {; dynamic a {; name a.test; port 81; }; } | endpoints: [a.test:81]",
                 "reverse_proxy a:1 {; trusted_proxies 10.0.0.1; } | trusted-proxies: [10.0.0.1/32]",
@@ -430,6 +431,13 @@ final class CaddyImporterTest {
         Imported imported = translate("(proxy) {; reverse_proxy {args[:]} {; {block}; }; }; import sites/*");
 
         assertThat(imported.output()).contains("aliases: [b.test]", "policy: maglev", "endpoints: [x:1, y:1]");
+    }
+
+    @Test
+    void findsAFileOfCaddysDirectoryInACopy() throws IOException {
+        Files.writeString(directory.resolve("body.caddy"), "respond copied");
+
+        assertThat(site("import /etc/caddy/body.caddy").output()).contains("body: copied");
     }
 
     @Test

@@ -40,7 +40,12 @@ final class PathRewrites {
     }
 
     static void stripPrefix(String prefix, CaddyRequest request) {
-        if (prefix.contains("*") || prefix.contains("%")) {
+        if (prefix.contains("*") && !prefix.contains("%")) {
+            // In a prefix, Caddy takes a star for text.
+            replace("^(?i:" + WholeRegex.quote(prefix.startsWith("/") ? prefix : "/" + prefix) + ")", "", request);
+            return;
+        }
+        if (prefix.contains("%")) {
             throw new NoEquivalentException("The importer strips only plain prefixes. Use path_regexp and rewrite.");
         }
         request.stripPrefix(prefix.startsWith("/") ? prefix : "/" + prefix);

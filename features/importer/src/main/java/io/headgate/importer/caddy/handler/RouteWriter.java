@@ -28,7 +28,7 @@ public final class RouteWriter {
                 route.put("listeners", listeners);
             }
             if (!each.match().isEmpty()) {
-                route.put("match", each.match());
+                route.put("match", flattened(each.match()));
             }
             route.putAll(each.body().copy());
             nameTargets(route, each);
@@ -36,6 +36,23 @@ public final class RouteWriter {
                 routes.add(route);
             }
         }
+    }
+
+    /** Moves the conditions of {@code all} up where their keys are free, except paths, which would define groups. */
+    private static OutputMap flattened(OutputMap match) {
+        if (!(match.get("all") instanceof List<?> all)) {
+            return match;
+        }
+        OutputMap flat = match.copy().remove("all");
+        for (Object each : all) {
+            if (each instanceof OutputMap part
+                    && part.entries().keySet().stream().noneMatch(key -> key.matches("path|all") || flat.has(key))) {
+                flat.putAll(part);
+            } else {
+                flat.add("all", each);
+            }
+        }
+        return flat;
     }
 
     /** Adds a route's path to the route before it, if they differ in nothing else. */

@@ -64,6 +64,7 @@ public final class CaddyPlaceholders {
             entry("host", "host"),
             entry("hostport", "authority"),
             entry("local.port", "port"),
+            entry("local.host", "local-address"),
             entry("method", "method"),
             entry("orig_method", "method"),
             entry("orig_uri", "uri"),

@@ -21,6 +21,7 @@ public final class CaddyParser {
     /** Bounds snippets that import each other several times. */
     private static final int MAX_LINES = 200_000;
 
+    private static final String USUAL_DIRECTORY = "/etc/caddy/";
     private static final Pattern VARIABLE = Pattern.compile("\\{\\$([^}:\\s]+)(?::([^}]*))?}");
     private static final Pattern RUNTIME_VARIABLE = Pattern.compile("(?<!\\\\)\\{env\\.(\\w+)}");
     /** A variable that is left in a word. Group 1 is absent for one that Caddy reads at run time. */
@@ -43,6 +44,7 @@ public final class CaddyParser {
     /** For each line with an unset variable that has become empty, one such name. */
     private final Map<SourceLine, String> emptyVariables = new HashMap<>();
 
+    private Path directory = Path.of("");
     private int lineCount;
 
     public CaddyParser(SourceFiles files, Ledger ledger, Map<String, String> environment) {
@@ -57,6 +59,7 @@ public final class CaddyParser {
      * @throws SourceException if a file cannot be read or parsed
      */
     public List<CaddyDirective> parse(Path file) {
+        directory = file.resolveSibling("");
         String text = files.read(file);
         if (JSON.matcher(text).lookingAt()) {
             throw new SourceException(file + " is Caddy's JSON format. Import the Caddyfile that it was adapted from.");
@@ -167,7 +170,14 @@ public final class CaddyParser {
         if (lines == null) {
             lines = new ArrayList<>();
             Path importing = Path.of(line.at().file());
-            List<Path> found = files.find(importing.resolveSibling(""), pattern, line.at());
+            // The user may import a copy of Caddy's directory.
+            String below = pattern.startsWith(USUAL_DIRECTORY) ? pattern.substring(USUAL_DIRECTORY.length()) : "";
+            List<Path> copies = below.isEmpty()
+                    ? List.of()
+                    : files.find(directory, below, line.at()).stream()
+                            .filter(copy -> !copy.equals(importing))
+                            .toList();
+            List<Path> found = copies.isEmpty() ? files.find(importing.resolveSibling(""), pattern, line.at()) : copies;
             if (found.isEmpty() && !SourceFiles.isGlob(pattern)) {
                 throw new SourceException(line.at(), "there is no snippet or file " + pattern);
             }
