@@ -7,6 +7,7 @@ import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.configuration.yaml.TextRule;
 import io.headgate.configuration.yaml.YamlNode;
 import io.headgate.configuration.yaml.YamlValue;
+import io.headgate.importer.haproxy.syntax.HaproxyDirective;
 import io.headgate.importer.output.Units;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.source.Ledger;

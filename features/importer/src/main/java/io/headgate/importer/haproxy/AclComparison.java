@@ -72,7 +72,7 @@ record AclComparison(
             case FetchedSample.Rate rate -> StickCounters.exceeds(rate, texts);
             case FetchedSample.Flag(var isSet) -> ofFlag(isSet);
             case FetchedSample.Count(var header, var countsLines) -> ofCount(header, countsLines);
-            case FetchedSample.Target _ -> withPatterns(patterns -> new UrlComparison(this).of(patterns));
+            case FetchedSample.Target(var path) -> withPatterns(patterns -> new UrlComparison(this, path).of(patterns));
             case FetchedSample.Length _ -> ofLength();
             case FetchedSample.Version _ -> ofVersion();
             case FetchedSample.Base(var path) ->
@@ -250,8 +250,8 @@ record AclComparison(
                     Subject.AUTHORITY, "", pattern.mode() == Mode.EXACT ? List.of() : List.of(pattern));
         }
         var host = new AclPattern(Mode.EXACT, pattern.text().substring(0, slash), pattern.ignoreCase());
-        var rest = new AclComparison(method, ignoreCase, List.of(pattern.text().substring(slash)), mustBeExact, entry);
-        return AclCondition.allOf(List.of(AclCondition.test(Subject.AUTHORITY, "", List.of(host)), rest.of(path)));
+        var rest = new AclPattern(pattern.mode(), pattern.text().substring(slash), pattern.ignoreCase());
+        return AclCondition.allOf(List.of(AclCondition.test(Subject.AUTHORITY, "", List.of(host)), ofPath(rest, path)));
     }
 
     private AclCondition ofPart(FetchedSample.Part part) {
@@ -332,8 +332,18 @@ record AclComparison(
                 : AclCondition.test(Subject.PATH, "", patterns);
     }
 
+    /** Tests a path that a rule may have rewritten. */
+    AclCondition ofPath(AclPattern pattern, FetchedSample path) {
+        return switch (path) {
+            case FetchedSample.Part _ -> ofPath(pattern);
+            case FetchedSample.Rewritten(var _, var origin) -> origin.test(pattern, this::ofPath);
+            case FetchedSample.Text(var text) when text.isLiteral() -> AclCondition.of(pattern.matches(text.text()));
+            default -> new Undecidable("Headgate cannot make this comparison with a rewritten path.");
+        };
+    }
+
     /** HAProxy compares a path as it was sent. Of a pattern with an odd spelling, only the start can be tested. */
-    AclCondition ofPath(AclPattern pattern) {
+    private AclCondition ofPath(AclPattern pattern) {
         if (isEveryPath(pattern)) {
             return AclCondition.always();
         }

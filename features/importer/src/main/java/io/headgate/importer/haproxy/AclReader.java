@@ -2,6 +2,7 @@ package io.headgate.importer.haproxy;
 
 import io.headgate.importer.haproxy.AclCondition.Subject;
 import io.headgate.importer.haproxy.AclCondition.Undecidable;
+import io.headgate.importer.haproxy.syntax.HaproxyDirective;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -204,7 +205,8 @@ record AclReader(
     private Optional<AclCondition> computed(FetchedSample sample, AclComparison comparison) {
         boolean isComposed = sample instanceof FetchedSample.Text
                 || sample instanceof FetchedSample.Rewritten
-                || sample instanceof FetchedSample.Base;
+                || sample instanceof FetchedSample.Base
+                || (sample instanceof FetchedSample.Target(var path) && !(path instanceof FetchedSample.Part));
         if (!isComposed || branch.isTcp()) {
             return Optional.empty();
         }

@@ -1,7 +1,10 @@
 package io.headgate.importer.haproxy;
 
 import io.headgate.configuration.yaml.TextRule;
-import io.headgate.importer.haproxy.KeywordOptions.Option;
+import io.headgate.importer.haproxy.syntax.HaproxyDirective;
+import io.headgate.importer.haproxy.syntax.HaproxySection;
+import io.headgate.importer.haproxy.syntax.KeywordOptions;
+import io.headgate.importer.haproxy.syntax.KeywordOptions.Option;
 import io.headgate.importer.header.HeaderText;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;

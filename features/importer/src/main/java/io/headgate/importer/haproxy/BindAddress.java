@@ -1,6 +1,9 @@
 package io.headgate.importer.haproxy;
 
 import io.headgate.base.AddressText;
+import io.headgate.importer.haproxy.syntax.HaproxyDirective;
+import io.headgate.importer.haproxy.syntax.HaproxySection;
+import io.headgate.importer.haproxy.syntax.KeywordOptions;
 import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.List;

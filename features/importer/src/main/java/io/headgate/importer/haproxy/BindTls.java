@@ -1,6 +1,8 @@
 package io.headgate.importer.haproxy;
 
-import io.headgate.importer.haproxy.KeywordOptions.Option;
+import io.headgate.importer.haproxy.syntax.HaproxyDirective;
+import io.headgate.importer.haproxy.syntax.KeywordOptions;
+import io.headgate.importer.haproxy.syntax.KeywordOptions.Option;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.source.Ledger;
 import io.headgate.importer.tls.CipherSettings;

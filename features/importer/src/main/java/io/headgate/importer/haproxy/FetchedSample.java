@@ -26,8 +26,8 @@ sealed interface FetchedSample {
     /** The number in {@code Content-Length}. */
     record Length() implements FetchedSample {}
 
-    /** The path with the query. */
-    record Target() implements FetchedSample {}
+    /** The path, which a rule may have rewritten, with the original query. */
+    record Target(FetchedSample path) implements FetchedSample {}
 
     /** The HTTP version, such as {@code 1.1}. */
     record Version() implements FetchedSample {}
@@ -101,7 +101,10 @@ sealed interface FetchedSample {
             case Text(var text) -> Optional.of(text);
             case Rewritten rewritten -> Optional.of(rewritten.text());
             case Lookup lookup -> lookup.value().template();
-            case Target _ -> Optional.of(ValueTemplate.variable("uri"));
+            case Target(var path) ->
+                path instanceof Part
+                        ? Optional.of(ValueTemplate.variable("uri"))
+                        : path.template().map(text -> text.plus(ValueTemplate.variable("?query")));
             case Base(var path) -> path.template().map(ValueTemplate.variable("authority")::plus);
             case Approximate approximate -> approximate.standIn().template();
             case NameAttribute attribute -> attribute.ownVariable().map(ValueTemplate::variable);

@@ -1,6 +1,8 @@
 package io.headgate.importer.haproxy;
 
 import io.headgate.configuration.yaml.TextRule;
+import io.headgate.importer.haproxy.syntax.HaproxyDirective;
+import io.headgate.importer.haproxy.syntax.HaproxySection;
 import io.headgate.importer.source.SourceException;
 import io.headgate.importer.source.SourceFiles;
 import java.nio.file.Files;

@@ -1,5 +1,8 @@
 package io.headgate.importer.haproxy;
 
+import io.headgate.importer.haproxy.syntax.HaproxyDirective;
+import io.headgate.importer.haproxy.syntax.HaproxyLexer;
+import io.headgate.importer.haproxy.syntax.HaproxySection;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.source.Ledger;
 import io.headgate.importer.source.SourceException;

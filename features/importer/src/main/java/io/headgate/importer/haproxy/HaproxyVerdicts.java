@@ -1,5 +1,7 @@
 package io.headgate.importer.haproxy;
 
+import io.headgate.importer.haproxy.syntax.HaproxyDirective;
+import io.headgate.importer.haproxy.syntax.HaproxySection;
 import io.headgate.importer.source.Ledger;
 import java.util.List;
 import java.util.function.BiConsumer;

@@ -1,6 +1,7 @@
 package io.headgate.importer.haproxy;
 
 import io.headgate.configuration.yaml.TextRule;
+import io.headgate.importer.haproxy.syntax.HaproxyDirective;
 import io.headgate.importer.header.HeaderEdit;
 import io.headgate.importer.header.HeaderText;
 import io.headgate.importer.output.OutputMap;

@@ -1,6 +1,7 @@
 package io.headgate.importer.haproxy;
 
 import io.headgate.importer.haproxy.AclCondition.Subject;
+import io.headgate.importer.haproxy.syntax.HaproxySection;
 import io.headgate.importer.header.HeaderEditWriter;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
@@ -239,13 +240,13 @@ final class RequestBranch {
     }
 
     FetchedSample target(boolean asReceived) {
-        if (asReceived || !isRewritten()) {
-            return new FetchedSample.Target();
+        if (asReceived || query.equals(QUERY)) {
+            return new FetchedSample.Target(asReceived ? FetchedSample.part(Subject.PATH, "") : path());
         }
         ValueTemplate marked = query.equals(ValueTemplate.EMPTY)
                 ? query
                 : ValueTemplate.literal("?").plus(query);
-        return new FetchedSample.Text(path.plus(query.equals(QUERY) ? ValueTemplate.variable("?query") : marked));
+        return new FetchedSample.Text(path.plus(marked));
     }
 
     boolean isRewritten() {

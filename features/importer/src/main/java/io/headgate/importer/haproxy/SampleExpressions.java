@@ -2,6 +2,8 @@ package io.headgate.importer.haproxy;
 
 import io.headgate.configuration.yaml.TextRule;
 import io.headgate.importer.haproxy.AclCondition.Subject;
+import io.headgate.importer.haproxy.syntax.HaproxyDirective;
+import io.headgate.importer.haproxy.syntax.HaproxySection;
 import io.headgate.importer.output.OutputTable;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
@@ -33,7 +35,7 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
     private static final Pattern SUBSTITUTION =
             Pattern.compile("regsub\\((?:\"([^\"]*)\"|'([^']*)'|([^,]*)),[\"']?([^,\"'\\\\]*)[\"']?(?:,(i?))?\\)");
 
-    private static final Pattern FIELD = Pattern.compile("(field|word)\\(([1-9]),['\"]?([./-])['\"]?\\)");
+    private static final Pattern FIELD = Pattern.compile("(field|word)\\(([1-9]|-1),['\"]?([./-])['\"]?\\)");
 
     /** The variables of log formats, as sample expressions. */
     private static final Map<String, String> FORMAT_VARIABLES = Map.ofEntries(
@@ -169,7 +171,11 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
         String form = call.group(1).equals("word")
                 ? "(?s)(?:[%1$s]*(?:[^%1$s]+[%1$s]+){%2$d}([^%1$s]*))?.*"
                 : "(?s)(?:(?:[^%1$s]*[%1$s]){%2$d}([^%1$s]*))?.*";
-        String regex = form.formatted(call.group(3), Integer.parseInt(call.group(2)) - 1);
+        int index = Integer.parseInt(call.group(2));
+        String last = call.group(1).equals("word")
+                ? "(?s)(?:(?:.*[%1$s])?([^%1$s]+))?[%1$s]*"
+                : "(?s)(?:.*[%1$s])?([^%1$s]*)";
+        String regex = index < 0 ? last.formatted(call.group(3)) : form.formatted(call.group(3), index - 1);
         return new FetchedSample.Text(file.maps()
                 .replaced(isHost ? SampleMaps.REPLACED_HOST : "field", text.get(), regex, ValueTemplate.variable("1")));
     }

@@ -7,6 +7,7 @@ import io.headgate.importer.haproxy.AclCondition.Subject;
 import io.headgate.importer.haproxy.AclCondition.Undecidable;
 import io.headgate.importer.haproxy.AclCondition.ValueTest;
 import io.headgate.importer.haproxy.AclPattern.Mode;
+import io.headgate.importer.haproxy.syntax.HaproxyDirective;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.OutputTable;

@@ -3,6 +3,7 @@ package io.headgate.importer.haproxy;
 import io.headgate.importer.haproxy.AclCondition.Subject;
 import io.headgate.importer.haproxy.AclCondition.ValueTest;
 import io.headgate.importer.haproxy.AclPattern.Mode;
+import io.headgate.importer.haproxy.syntax.HaproxySection;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

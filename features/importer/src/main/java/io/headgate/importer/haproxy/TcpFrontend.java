@@ -1,6 +1,7 @@
 package io.headgate.importer.haproxy;
 
 import io.headgate.configuration.yaml.TextRule;
+import io.headgate.importer.haproxy.syntax.HaproxySection;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.source.Ledger;
 import java.time.Duration;

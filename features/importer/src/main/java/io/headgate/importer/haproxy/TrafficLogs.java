@@ -1,6 +1,9 @@
 package io.headgate.importer.haproxy;
 
-import io.headgate.importer.haproxy.KeywordOptions.Option;
+import io.headgate.importer.haproxy.syntax.HaproxyDirective;
+import io.headgate.importer.haproxy.syntax.HaproxySection;
+import io.headgate.importer.haproxy.syntax.KeywordOptions;
+import io.headgate.importer.haproxy.syntax.KeywordOptions.Option;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.OutputTable;

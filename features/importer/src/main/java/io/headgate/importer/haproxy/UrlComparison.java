@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * <p>Headgate forwards {@code /x/../admin} as {@code /admin}, so a test of the target as it was sent could let a
  * request pass a restriction. Patterns are therefore split into tests of the path and of the query where possible.
  */
-record UrlComparison(AclComparison comparison) {
+record UrlComparison(AclComparison comparison, FetchedSample currentPath) {
     /** Matches a target whose path Headgate may change before it forwards the request. */
     private static final AclPattern UNNORMALIZED =
             new AclPattern(Mode.REGEX, "^//|^[^?]*/(?:\\.|%2e){1,2}(?:[/?].*)?$", /* ignoreCase= */ true);
@@ -33,13 +33,14 @@ record UrlComparison(AclComparison comparison) {
         for (AclPattern pattern : patterns) {
             Mode mode = pattern.mode();
             if (mode == Mode.REGEX && PREFIX_OF_PATH.matcher(pattern.text()).matches()) {
-                ofPath.add(comparison.ofPath(pattern));
+                ofPath.add(comparison.ofPath(pattern, currentPath));
             } else if (mode == Mode.REGEX || mode == Mode.DOMAIN || (mode == Mode.DIRECTORY && hasQuery(pattern))) {
                 others.add(ofWholeTarget(pattern));
             } else if (hasQuery(pattern)) {
                 others.add(ofBothParts(pattern));
             } else {
-                (mode == Mode.EXACT || mode == Mode.SUFFIX ? ofPathAlone : ofPath).add(comparison.ofPath(pattern));
+                (mode == Mode.EXACT || mode == Mode.SUFFIX ? ofPathAlone : ofPath)
+                        .add(comparison.ofPath(pattern, currentPath));
                 if (mode != Mode.EXACT && mode != Mode.PREFIX) {
                     others.add(query(pattern));
                 }
@@ -65,11 +66,14 @@ record UrlComparison(AclComparison comparison) {
         AclCondition rest = parts[1].isEmpty()
                 ? target(new AclPattern(isAtEnd ? Mode.SUFFIX : Mode.SUBSTRING, "?", /* ignoreCase= */ false))
                 : query(query);
-        AclCondition across = AclCondition.allOf(List.of(comparison.ofPath(path), rest));
+        AclCondition across = AclCondition.allOf(List.of(comparison.ofPath(path, currentPath), rest));
         return isAtStart ? across : AclCondition.anyOf(List.of(across, query(pattern)));
     }
 
     private AclCondition ofWholeTarget(AclPattern pattern) {
+        if (!(currentPath instanceof FetchedSample.Part)) {
+            return new Undecidable("Headgate cannot test the whole URL after a rewrite.");
+        }
         if (!comparison.mustBeExact().getAsBoolean()) {
             return target(pattern);
         }

@@ -48,7 +48,8 @@ final class DeployedFormsTest {
     rspirep ^(Set-Cookie:.*) \\1;Secure                 | secure: true
     http-request set-header A %H/%[ssl_fc_protocol]    | a: { template: "${hostname}/" }
     http-response set-header A %s; server a 10.0.0.1:80 | entries: { "10.0.0.1:80": a, "10.0.0.9:80": z }
-    reqidel ^X-Debug.*                                  | remove-prefixes: [x-debug]
+    http-request replace-path ^/a/(.*) /\\1; stats enable | stats: html
+            reqidel ^X-Debug.*                                  | remove-prefixes: [x-debug]
     rspadd A:\\ b; redirect location /a                 | location: /a
     """)
     void formsAreTranslated(String lines, String expected) throws IOException {

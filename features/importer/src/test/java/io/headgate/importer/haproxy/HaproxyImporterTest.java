@@ -3,6 +3,7 @@ package io.headgate.importer.haproxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.headgate.importer.haproxy.syntax.HaproxyLexer;
 import io.headgate.importer.source.SourceException;
 import io.headgate.importer.source.SourceLine;
 import io.headgate.importer.source.Verdict;

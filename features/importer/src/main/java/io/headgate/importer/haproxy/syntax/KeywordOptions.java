@@ -1,4 +1,4 @@
-package io.headgate.importer.haproxy;
+package io.headgate.importer.haproxy.syntax;
 
 import io.headgate.importer.source.Ledger;
 import java.time.Duration;
@@ -9,24 +9,24 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The options of lines such as {@code bind} and {@code server}: keywords, some of which take a value. */
-record KeywordOptions(List<Option> options) {
+public record KeywordOptions(List<Option> options) {
     /** An option, with an empty value if it takes none. */
-    record Option(String name, String value, HaproxyDirective line) {
-        int number() {
+    public record Option(String name, String value, HaproxyDirective line) {
+        public int number() {
             return line.number(value);
         }
 
-        Duration time() {
+        public Duration time() {
             return line.time(value);
         }
 
-        Ledger.Entry entry() {
+        public Ledger.Entry entry() {
             return line.entry();
         }
     }
 
     /** Reads the words from {@code start} on. {@code withValue} matches the names of the options that take a value. */
-    static KeywordOptions of(HaproxyDirective line, int start, Pattern withValue) {
+    public static KeywordOptions of(HaproxyDirective line, int start, Pattern withValue) {
         List<Option> options = new ArrayList<>();
         for (int i = start; i < line.words().size(); i++) {
             String name = line.word(i);
@@ -36,30 +36,30 @@ record KeywordOptions(List<Option> options) {
     }
 
     /** Returns these options followed by others, which override them. */
-    KeywordOptions then(KeywordOptions later) {
+    public KeywordOptions then(KeywordOptions later) {
         return new KeywordOptions(
                 Stream.concat(options.stream(), later.options.stream()).toList());
     }
 
     /** Returns the last option of this name, unless a later {@code no-NAME} turns it off. */
-    Optional<Option> get(String name) {
+    public Optional<Option> get(String name) {
         return options.reversed().stream()
                 .filter(option -> option.name().equals(name) || option.name().equals("no-" + name))
                 .findFirst()
                 .filter(option -> option.name().equals(name));
     }
 
-    boolean has(String name) {
+    public boolean has(String name) {
         return get(name).isPresent();
     }
 
     /** Returns the value of an option, or the empty string. */
-    String value(String name) {
+    public String value(String name) {
         return get(name).map(Option::value).orElse("");
     }
 
     /** Marks the lines as translated, except those with an option that {@code handled} does not match. */
-    void account(Pattern handled) {
+    public void account(Pattern handled) {
         for (Option option : options) {
             if (handled.matcher(option.name().replaceFirst("^no-", "")).matches()) {
                 option.entry().translated();
@@ -70,7 +70,7 @@ record KeywordOptions(List<Option> options) {
     }
 
     /** Reports the options with these names, which have no effect in Headgate. */
-    void reportIgnored(Pattern names) {
+    public void reportIgnored(Pattern names) {
         options.stream()
                 .filter(option -> names.matcher(option.name()).matches())
                 .forEach(option -> option.entry().differs("Headgate ignores " + option.name() + "."));

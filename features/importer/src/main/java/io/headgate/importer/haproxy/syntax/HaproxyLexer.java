@@ -1,4 +1,4 @@
-package io.headgate.importer.haproxy;
+package io.headgate.importer.haproxy.syntax;
 
 import io.headgate.importer.source.SourceException;
 import io.headgate.importer.source.SourceLine;
@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Splits a line into words, by the rules in section 2 of HAProxy's configuration manual. Used for one line. */
-final class HaproxyLexer {
+public final class HaproxyLexer {
     private static final Pattern VARIABLE =
             Pattern.compile("\\$(?:([A-Za-z_]\\w*)|\\{([A-Za-z_.]\\w*)(\\[\\*])?(?:-([^}]*))?})");
     private static final Pattern HEX_ESCAPE = Pattern.compile("x([0-9a-fA-F]{2})");
@@ -30,7 +30,7 @@ final class HaproxyLexer {
     private boolean inWord;
     private int position;
 
-    HaproxyLexer(String line, SourceLine at, Map<String, String> environment) {
+    public HaproxyLexer(String line, SourceLine at, Map<String, String> environment) {
         this.line = line;
         this.at = at;
         this.environment = environment;
@@ -52,22 +52,22 @@ final class HaproxyLexer {
         endWord();
     }
 
-    List<String> words() {
+    public List<String> words() {
         return List.copyOf(words);
     }
 
     /** Returns the line as it was written, without its comment. */
-    String text() {
+    public String text() {
         return line.substring(0, position);
     }
 
     /** Returns the names of the environment variables that the line uses. */
-    Set<String> variables() {
+    public Set<String> variables() {
         return variables;
     }
 
     /** Returns a variable without a value or a default, in the word at {@code index} or a later one. */
-    Optional<String> unsetVariableFrom(int index) {
+    public Optional<String> unsetVariableFrom(int index) {
         return Optional.ofNullable(unsetByWord.ceilingEntry(index)).map(Map.Entry::getValue);
     }
 

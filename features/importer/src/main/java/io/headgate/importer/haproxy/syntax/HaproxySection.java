@@ -1,4 +1,4 @@
-package io.headgate.importer.haproxy;
+package io.headgate.importer.haproxy.syntax;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A section of a configuration. Its directives follow those that it inherits. Only the parser modifies it. */
-final class HaproxySection {
+public final class HaproxySection {
     private static final Map<String, String> LEGACY_TIMEOUTS =
             Map.of("connect", "contimeout", "client", "clitimeout", "server", "srvtimeout");
 
@@ -21,13 +21,13 @@ final class HaproxySection {
     private final int inherited;
     private @Nullable Boolean selectsRestrictedBackend;
 
-    HaproxySection(HaproxyDirective header, List<HaproxyDirective> defaults) {
+    public HaproxySection(HaproxyDirective header, List<HaproxyDirective> defaults) {
         this.header = header;
         this.inherited = defaults.size();
         defaults.forEach(this::add);
     }
 
-    void add(HaproxyDirective directive) {
+    public void add(HaproxyDirective directive) {
         directives.add(directive);
         String first = directive.word(directive.is("no") ? 1 : 0);
         byFirstWord.computeIfAbsent(first, _ -> new ArrayList<>()).add(directive);
@@ -36,27 +36,27 @@ final class HaproxySection {
         }
     }
 
-    HaproxyDirective header() {
+    public HaproxyDirective header() {
         return header;
     }
 
-    String kind() {
+    public String kind() {
         return header.word(0);
     }
 
-    String name() {
+    public String name() {
         return header.words().size() > 1 ? header.word(1) : "";
     }
 
-    List<HaproxyDirective> directives() {
+    public List<HaproxyDirective> directives() {
         return directives;
     }
 
-    List<HaproxyDirective> ownDirectives() {
+    public List<HaproxyDirective> ownDirectives() {
         return directives.subList(inherited, directives.size());
     }
 
-    List<HaproxyDirective> all(String keyword) {
+    public List<HaproxyDirective> all(String keyword) {
         return candidates(keyword).stream()
                 .filter(directive -> directive.is(keyword))
                 .toList();
@@ -68,12 +68,12 @@ final class HaproxySection {
     }
 
     /** Returns the definitions of an ACL, of which any may hold. */
-    List<HaproxyDirective> acls(String name) {
+    public List<HaproxyDirective> acls(String name) {
         return acls.getOrDefault(name, List.of());
     }
 
     /** Returns the section's own directives with this keyword, or the inherited ones if it has none. */
-    List<HaproxyDirective> ownOrInherited(String keyword) {
+    public List<HaproxyDirective> ownOrInherited(String keyword) {
         List<HaproxyDirective> own = ownDirectives().stream()
                 .filter(directive -> directive.is(keyword))
                 .toList();
@@ -81,7 +81,7 @@ final class HaproxySection {
     }
 
     /** Returns the last directive with this keyword, unless {@code no} has turned it off, and marks it translated. */
-    Optional<HaproxyDirective> use(String keyword) {
+    public Optional<HaproxyDirective> use(String keyword) {
         Optional<HaproxyDirective> last = candidates(keyword).reversed().stream()
                 .filter(directive -> directive.is(keyword) || directive.is("no " + keyword))
                 .findFirst();
@@ -90,23 +90,23 @@ final class HaproxySection {
     }
 
     /** Returns whether a backend of this frontend restricts access. Each rule asks, so the analysis runs once. */
-    boolean selectsRestrictedBackend(BooleanSupplier analysis) {
+    public boolean selectsRestrictedBackend(BooleanSupplier analysis) {
         if (selectsRestrictedBackend == null) {
             selectsRestrictedBackend = analysis.getAsBoolean();
         }
         return selectsRestrictedBackend;
     }
 
-    boolean hasServers() {
+    public boolean hasServers() {
         return byFirstWord.containsKey("server") || byFirstWord.containsKey("server-template");
     }
 
-    boolean isHttp() {
+    public boolean isHttp() {
         return use("mode").filter(mode -> mode.is("mode http")).isPresent();
     }
 
     /** Returns a timeout such as {@code connect}. HAProxy has none if the directive is absent or zero. */
-    Optional<Duration> timeout(String name) {
+    public Optional<Duration> timeout(String name) {
         return use("timeout " + name)
                 .map(line -> line.time(line.word(2)))
                 .or(() -> Optional.ofNullable(LEGACY_TIMEOUTS.get(name))

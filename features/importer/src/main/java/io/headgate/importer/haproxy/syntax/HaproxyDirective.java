@@ -1,4 +1,4 @@
-package io.headgate.importer.haproxy;
+package io.headgate.importer.haproxy.syntax;
 
 import io.headgate.importer.source.Ledger;
 import io.headgate.importer.source.SourceException;
@@ -12,36 +12,36 @@ import java.util.regex.Pattern;
  *
  * @param words at least one, without quotes and with environment variables expanded
  */
-record HaproxyDirective(List<String> words, Ledger.Entry entry) {
+public record HaproxyDirective(List<String> words, Ledger.Entry entry) {
     /** HAProxy ignores letters after the unit, as in {@code 15min}. */
     private static final Pattern TIME = Pattern.compile("([0-9]{1,10})(us|ms|s|m|h|d|$)[a-z]*");
 
     /** Returns whether the line starts with these words, which are separated by spaces. */
-    boolean is(String keyword) {
+    public boolean is(String keyword) {
         List<String> start = List.of(keyword.split(" ", -1));
         return words.size() >= start.size() && words.subList(0, start.size()).equals(start);
     }
 
     /** Returns a word that the directive requires. */
-    String word(int index) {
+    public String word(int index) {
         if (index >= words.size()) {
             throw error("an argument is missing");
         }
         return words.get(index);
     }
 
-    List<String> wordsFrom(int index) {
+    public List<String> wordsFrom(int index) {
         return words.subList(Math.min(index, words.size()), words.size());
     }
 
-    int number(String text) {
+    public int number(String text) {
         if (!text.matches("[0-9]{1,9}")) {
             throw error(text + " (expected: a number)");
         }
         return Integer.parseInt(text);
     }
 
-    Duration time(String text) {
+    public Duration time(String text) {
         Matcher time = TIME.matcher(text);
         if (!time.matches()) {
             throw error(text + " (expected: a time such as 500, 500ms or 5s)");
@@ -57,7 +57,7 @@ record HaproxyDirective(List<String> words, Ledger.Entry entry) {
         };
     }
 
-    SourceException error(String message) {
+    public SourceException error(String message) {
         return new SourceException(entry.at(), words.getFirst() + ": " + message);
     }
 }
