@@ -71,6 +71,8 @@ final class BackendHealth {
                 BackendServer.of(section.get()).stream()
                         .filter(other -> other.name().equals(name[name.length - 1])
                                 && other.options().has("check"))
+                        .filter(other ->
+                                other.hasFixedAddress(file) || other.address().equals(server.address()))
                         .flatMap(other -> server.checkedAs(other).stream())
                         .limit(1)
                         .forEach(checked::add);

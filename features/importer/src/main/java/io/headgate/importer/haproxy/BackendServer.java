@@ -162,4 +162,9 @@ record BackendServer(HaproxyDirective line, String name, String address, Keyword
         }
         return Optional.of(new BackendServer(line, name, address, new KeywordOptions(check)));
     }
+
+    /** Returns whether the address is known now, and does not depend on Headgate's environment. */
+    boolean hasFixedAddress(HaproxyFile file) {
+        return file.files().unsetVariables().named(address).equals(address);
+    }
 }

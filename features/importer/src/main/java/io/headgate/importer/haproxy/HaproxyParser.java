@@ -8,6 +8,7 @@ import io.headgate.importer.source.Ledger;
 import io.headgate.importer.source.SourceException;
 import io.headgate.importer.source.SourceFiles;
 import io.headgate.importer.source.SourceLine;
+import io.headgate.importer.source.UnsetVariables;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -46,6 +47,7 @@ final class HaproxyParser {
     }
 
     private final Ledger ledger;
+    private final UnsetVariables unset;
     private final Map<String, String> environment;
     private final List<HaproxySection> sections = new ArrayList<>();
     private final List<HaproxySection> defaultsSections = new ArrayList<>();
@@ -53,7 +55,8 @@ final class HaproxyParser {
     private @Nullable HaproxySection global;
     private @Nullable HaproxySection current;
 
-    private HaproxyParser(Ledger ledger, Map<String, String> environment) {
+    private HaproxyParser(Ledger ledger, Map<String, String> environment, UnsetVariables unset) {
+        this.unset = unset;
         this.ledger = ledger;
         this.environment = new HashMap<>(environment);
         this.environment.putAll(TrafficLogs.FORMATS);
@@ -61,9 +64,11 @@ final class HaproxyParser {
 
     static HaproxyFile parse(
             Path file, SourceFiles files, Ledger ledger, Map<String, String> environment, OutputConfig output) {
-        var parser = new HaproxyParser(ledger, environment);
+        var parser = new HaproxyParser(ledger, environment, files.unsetVariables());
+        String text = files.read(file);
+        parser.unset.avoid(text + " " + environment.values());
         int number = 0;
-        for (String line : files.read(file).lines().toList()) {
+        for (String line : text.lines().toList()) {
             parser.line(line, new SourceLine(file.toString(), ++number));
         }
         if (!parser.blocks.isEmpty()) {
@@ -109,7 +114,7 @@ final class HaproxyParser {
     }
 
     private void line(String text, SourceLine at) {
-        var lexer = new HaproxyLexer(text, at, environment);
+        var lexer = new HaproxyLexer(text, at, environment, unset);
         if (lexer.words().isEmpty()) {
             return;
         }
@@ -125,6 +130,7 @@ final class HaproxyParser {
             begin(directive);
         } else {
             requireVariables(directive, lexer);
+            lexer.deferred().forEach(entry::differs);
             add(directive);
         }
         if (!directive.word(0).startsWith("log")) {
@@ -137,9 +143,9 @@ final class HaproxyParser {
         int start = directive.word(0).matches("bind|server(-template)?|acl|use_backend|default_backend")
                 ? 0
                 : Math.max(directive.words().indexOf("if"), directive.words().indexOf("unless"));
-        Optional<String> unset = start < 0 ? Optional.empty() : lexer.unsetVariableFrom(start);
-        if (unset.isPresent()) {
-            throw directive.error("$" + unset.get() + " is not set. Give it HAProxy's value and import again.");
+        Optional<String> name = start < 0 ? Optional.empty() : lexer.unsetVariableFrom(start);
+        if (name.isPresent()) {
+            throw directive.error("$" + name.get() + " is not set. Give it HAProxy's value and import again.");
         }
     }
 

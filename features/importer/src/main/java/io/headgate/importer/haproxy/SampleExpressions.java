@@ -379,7 +379,10 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
         for (BackendServer server : BackendServer.of(branch.backend().orElseThrow())) {
             Optional<String> address =
                     server.endpoint(branch.bind().port()).filter(text -> text.matches("[1-9][0-9.]+:[0-9]+"));
-            if (address.isEmpty() || !server.line().is("server") || !TextRule.FIELD_VALUE.accepts(server.name())) {
+            if (address.isEmpty()
+                    || !server.hasFixedAddress(file)
+                    || !server.line().is("server")
+                    || !TextRule.FIELD_VALUE.accepts(server.name())) {
                 return Optional.empty();
             }
             names.entry(address.get(), ValueTemplate.literal(server.name()));

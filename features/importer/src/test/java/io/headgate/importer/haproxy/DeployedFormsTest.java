@@ -2,6 +2,7 @@ package io.headgate.importer.haproxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.importer.source.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,6 +74,15 @@ final class DeployedFormsTest {
         assertThat(imported("errorfile 503 large.http; http-request return file icon if METH_PUT"))
                 .containsPattern("status: 503, file: \\S*large.html\"?, content-type: \"?a/b\"?, as: 200")
                 .contains(directory.resolve("icon").toString());
+    }
+
+    @Test
+    void unsetVariablesInTheAddressOfAServerAreReadByHeadgate() throws IOException {
+        ImportedProxy imported =
+                ImportedProxy.listen(directory, "server a ${A}:${P} check; server b \"$B\"; server c db.${C}:80");
+
+        assertThat(imported.reported(Verdict.UNSUPPORTED)).isEmpty();
+        assertThat(imported.result().yaml()).contains("!env \"${A}:${P}\"", "!env \"${B}\"", "!env \"db.${C}:80\"");
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.headgate.importer.haproxy.syntax.HaproxyLexer;
 import io.headgate.importer.source.SourceException;
 import io.headgate.importer.source.SourceLine;
+import io.headgate.importer.source.UnsetVariables;
 import io.headgate.importer.source.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,7 +39,8 @@ final class HaproxyImporterTest {
     void wordsFollowHaproxysQuotingRules() {
         String line =
                 "a\\ b 'c \\\"$PORT' \"d\\\"${PORT}\\$\"x \\.php\\$ $PORT \"${PAIR[*]}\" \"${NONE-e}\" \"\" \\# # f";
-        assertThat(new HaproxyLexer(line, new SourceLine("f", 1), ImportedProxy.ENVIRONMENT).words())
+        assertThat(new HaproxyLexer(line, new SourceLine("f", 1), ImportedProxy.ENVIRONMENT, new UnsetVariables())
+                        .words())
                 .containsExactly("a b", "c \\\"$PORT", "d\"8080$x", "\\.php\\$", "$PORT", "a", "b", "e", "", "#");
     }
 

@@ -2,6 +2,7 @@ package io.headgate.importer.haproxy.syntax;
 
 import io.headgate.importer.source.SourceException;
 import io.headgate.importer.source.SourceLine;
+import io.headgate.importer.source.UnsetVariables;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,6 +24,8 @@ public final class HaproxyLexer {
     private final String line;
     private final SourceLine at;
     private final Map<String, String> environment;
+    private final UnsetVariables unset;
+    private final List<String> deferred = new ArrayList<>();
     private final List<String> words = new ArrayList<>();
     private final Set<String> variables = new LinkedHashSet<>();
     private final NavigableMap<Integer, String> unsetByWord = new TreeMap<>();
@@ -30,7 +33,8 @@ public final class HaproxyLexer {
     private boolean inWord;
     private int position;
 
-    public HaproxyLexer(String line, SourceLine at, Map<String, String> environment) {
+    public HaproxyLexer(String line, SourceLine at, Map<String, String> environment, UnsetVariables unset) {
+        this.unset = unset;
         this.line = line;
         this.at = at;
         this.environment = environment;
@@ -64,6 +68,11 @@ public final class HaproxyLexer {
     /** Returns the names of the environment variables that the line uses. */
     public Set<String> variables() {
         return variables;
+    }
+
+    /** Returns a message for each variable that Headgate has to read when it starts. */
+    public List<String> deferred() {
+        return deferred;
     }
 
     /** Returns a variable without a value or a default, in the word at {@code index} or a later one. */
@@ -118,6 +127,15 @@ public final class HaproxyLexer {
         }
         position = variable.end();
         String name = Objects.requireNonNullElse(variable.group(1), variable.group(2));
+        if (!environment.containsKey(name)
+                && variable.group(3) == null
+                && variable.group(4) == null
+                && isServerAddress()) {
+            UnsetVariables.Form form = formInAddress();
+            word.append(unset.standIn(name, form));
+            deferred.add(form.difference("$" + name));
+            return;
+        }
         variables.add(name);
         if (!environment.containsKey(name) && variable.group(4) == null) {
             unsetByWord.putIfAbsent(words.size(), name);
@@ -135,5 +153,22 @@ public final class HaproxyLexer {
             word.append(parts[i]);
             inWord = !word.isEmpty();
         }
+    }
+
+    private boolean isServerAddress() {
+        return words.size() == 2
+                ? words.getFirst().equals("server")
+                : words.size() == 3 && words.getFirst().equals("server-template");
+    }
+
+    private UnsetVariables.Form formInAddress() {
+        if (word.toString().endsWith(":")) {
+            return UnsetVariables.Form.PORT;
+        }
+        String rest = line.substring(position).replace("\"", "");
+        if (word.isEmpty() && rest.matches("(?s)(\\s.*)?")) {
+            return UnsetVariables.Form.ENDPOINT;
+        }
+        return word.isEmpty() && rest.startsWith(":") ? UnsetVariables.Form.HOST : UnsetVariables.Form.TEXT;
     }
 }
