@@ -130,7 +130,7 @@ final class TlsImportTest {
     void aDnsProviderBecomesAProgramThatTheUserProvides() throws IOException {
         Imported imported = caddy("a.com, *.a.com; tls {; dns cloudflare %s; }".formatted(SECRET));
 
-        assertThat(imported.reported(Verdict.DIFFERS)).contains("dns ...");
+        assertThat(imported.reported(Verdict.UNSUPPORTED)).contains("dns ...");
         assertThat(imported.output())
                 .contains("challenges: [dns-01]", "command: [/etc/headgate/dns-cloudflare]")
                 .doesNotContain("tls: local");

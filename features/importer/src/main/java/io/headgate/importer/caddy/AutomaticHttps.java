@@ -168,7 +168,7 @@ final class AutomaticHttps {
         String program = DNS_PROGRAM + provider.arg(0).replaceAll("[^\\w-]", "_");
         provider.translated();
         provider.entry()
-                .differs("Headgate has no DNS provider plugins, and does not start until you provide the program "
+                .unsupported("Headgate has no DNS provider plugins, and does not start until you provide the program "
                         + program
                         + ". It publishes the TXT records, like a script for lego's provider exec."
                         + " See the issuer's dns.command.");
