@@ -4,6 +4,7 @@ import io.headgate.configuration.yaml.TextRule;
 import io.headgate.importer.haproxy.syntax.HaproxyDirective;
 import io.headgate.importer.haproxy.syntax.HaproxySection;
 import io.headgate.importer.haproxy.syntax.KeywordOptions;
+import io.headgate.importer.output.AcceptedValues;
 import io.headgate.importer.output.OutputMap;
 import java.time.Duration;
 import java.util.List;

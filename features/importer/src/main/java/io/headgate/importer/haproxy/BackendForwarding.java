@@ -4,6 +4,7 @@ import io.headgate.importer.haproxy.syntax.HaproxyDirective;
 import io.headgate.importer.haproxy.syntax.HaproxySection;
 import io.headgate.importer.haproxy.syntax.KeywordOptions;
 import io.headgate.importer.haproxy.syntax.KeywordOptions.Option;
+import io.headgate.importer.output.AcceptedValues;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.Units;
 import io.headgate.importer.output.ValueTemplate;
@@ -100,7 +101,7 @@ final class BackendForwarding {
         setting(branch, "option originalto").ifPresent(line -> originalTo(line, edits));
         branch.frontend().use("unique-id-header").ifPresent(line -> {
             line.entry().differs("The value is Headgate's request id.");
-            AcceptedValues.headerName(line.word(1), line)
+            HeaderActions.headerName(line.word(1), line)
                     .ifPresent(name -> edits.set(name, ValueTemplate.variable("request-id")));
         });
         omitIfStandard(edits, "x-forwarded-for", CLIENT);
@@ -117,7 +118,7 @@ final class BackendForwarding {
 
     private static void forwardFor(HaproxyDirective line, RequestBranch branch) {
         var options = KeywordOptions.of(line, 2, Pattern.compile("except|header"));
-        Optional<String> name = AcceptedValues.headerName(
+        Optional<String> name = HeaderActions.headerName(
                 options.get("header").map(Option::value).orElse("x-forwarded-for"), line);
         if (name.isEmpty()) {
             return;
@@ -137,7 +138,7 @@ final class BackendForwarding {
 
     private static void serverName(HaproxyDirective line, HaproxySection backend, HeaderRuleEdits edits) {
         boolean isHost = line.word(1).equalsIgnoreCase("host");
-        Optional<String> header = isHost ? Optional.of("host") : AcceptedValues.headerName(line.word(1), line);
+        Optional<String> header = isHost ? Optional.of("host") : HeaderActions.headerName(line.word(1), line);
         Optional<ValueTemplate> name = BackendServer.onlyName(backend)
                 .map(ValueTemplate::literal)
                 .filter(value -> AcceptedValues.accepts(isHost ? Template.Kind.HOST : Template.Kind.HEADER, value));
@@ -155,7 +156,7 @@ final class BackendForwarding {
         var options = KeywordOptions.of(line, 2, Pattern.compile("except|header"));
         options.account(Pattern.compile("header"));
         String name = options.get("header").map(Option::value).orElse("x-original-to");
-        AcceptedValues.headerName(name, line)
+        HeaderActions.headerName(name, line)
                 .ifPresent(header -> edits.add(header, ValueTemplate.variable("local-address")));
     }
 

@@ -6,6 +6,7 @@ import io.headgate.importer.haproxy.syntax.HaproxySection;
 import io.headgate.importer.haproxy.syntax.KeywordOptions;
 import io.headgate.importer.haproxy.syntax.KeywordOptions.Option;
 import io.headgate.importer.header.HeaderText;
+import io.headgate.importer.output.AcceptedValues;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
@@ -355,7 +356,7 @@ final class BackendHealth {
         String host = value.replaceFirst("\\.?(:[0-9]+)?$", "");
         if (name.equals("host") && TextRule.HOST.accepts(host)) {
             health.put("host", host);
-        } else if (AcceptedValues.isEditableHeader(name) && TextRule.FIELD_VALUE.accepts(value)) {
+        } else if (HeaderActions.isEditableHeader(name) && TextRule.FIELD_VALUE.accepts(value)) {
             health.map("headers").put(name, value);
         } else if (!HeaderActions.HOP_BY_HOP.matcher(name).matches()) {
             line.entry().unsupported("The check is sent without its header " + written + ", which is malformed.");

@@ -3,6 +3,7 @@ package io.headgate.importer.haproxy;
 import io.headgate.importer.haproxy.syntax.HaproxySection;
 import io.headgate.importer.haproxy.syntax.KeywordOptions;
 import io.headgate.importer.haproxy.syntax.KeywordOptions.Option;
+import io.headgate.importer.output.AcceptedValues;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.Units;

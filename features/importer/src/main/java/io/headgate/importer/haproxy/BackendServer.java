@@ -5,6 +5,7 @@ import io.headgate.importer.haproxy.syntax.HaproxyDirective;
 import io.headgate.importer.haproxy.syntax.HaproxySection;
 import io.headgate.importer.haproxy.syntax.KeywordOptions;
 import io.headgate.importer.haproxy.syntax.KeywordOptions.Option;
+import io.headgate.importer.output.AcceptedValues;
 import io.headgate.importer.output.OutputMap;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -4,6 +4,7 @@ import io.headgate.base.AddressText;
 import io.headgate.importer.haproxy.syntax.HaproxyDirective;
 import io.headgate.importer.haproxy.syntax.HaproxySection;
 import io.headgate.importer.haproxy.syntax.KeywordOptions;
+import io.headgate.importer.output.AcceptedValues;
 import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.List;

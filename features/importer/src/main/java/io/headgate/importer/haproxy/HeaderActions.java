@@ -4,6 +4,7 @@ import io.headgate.configuration.yaml.TextRule;
 import io.headgate.importer.haproxy.syntax.HaproxyDirective;
 import io.headgate.importer.header.HeaderEdit;
 import io.headgate.importer.header.HeaderText;
+import io.headgate.importer.output.AcceptedValues;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
@@ -281,5 +282,22 @@ record HeaderActions(ProxyRule rule, SampleExpressions samples) {
 
     private HeaderRuleEdits edits(RequestBranch branch) {
         return rule.isForResponse() ? branch.responseHeaders() : branch.requestHeaders();
+    }
+
+    /** Returns whether {@code headers} can edit a header, whose name is in lower case. */
+    static boolean isEditableHeader(String name) {
+        return TextRule.TOKEN.accepts(name)
+                && !name.equals("host")
+                && !HOP_BY_HOP.matcher(name).matches();
+    }
+
+    /** Returns the header that an option names, in lower case, or reports that it cannot be edited. */
+    static Optional<String> headerName(String written, HaproxyDirective line) {
+        String name = written.toLowerCase(Locale.ROOT).replaceFirst(":$", "");
+        if (!isEditableHeader(name)) {
+            line.entry().unsupported("Headgate cannot send a header named " + written + ".");
+            return Optional.empty();
+        }
+        return Optional.of(name);
     }
 }

@@ -6,6 +6,7 @@ import io.headgate.importer.haproxy.syntax.HaproxySection;
 import io.headgate.importer.haproxy.syntax.KeywordOptions;
 import io.headgate.importer.haproxy.syntax.KeywordOptions.Option;
 import io.headgate.importer.header.HeaderText;
+import io.headgate.importer.output.AcceptedValues;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.UniqueNames;
 import io.headgate.importer.output.ValueTemplate;

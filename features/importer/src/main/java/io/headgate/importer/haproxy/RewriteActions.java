@@ -2,6 +2,7 @@ package io.headgate.importer.haproxy;
 
 import io.headgate.importer.haproxy.AclCondition.Subject;
 import io.headgate.importer.haproxy.syntax.HaproxyDirective;
+import io.headgate.importer.output.AcceptedValues;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
 import io.headgate.proxy.template.Template;

@@ -6,6 +6,7 @@ import io.headgate.importer.haproxy.AclCondition.Undecidable;
 import io.headgate.importer.haproxy.AclCondition.ValueTest;
 import io.headgate.importer.haproxy.syntax.HaproxyDirective;
 import io.headgate.importer.haproxy.syntax.HaproxySection;
+import io.headgate.importer.output.AcceptedValues;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.Units;
 import io.headgate.importer.output.ValueTemplate;

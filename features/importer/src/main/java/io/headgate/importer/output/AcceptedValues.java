@@ -1,4 +1,4 @@
-package io.headgate.importer.haproxy;
+package io.headgate.importer.output;
 
 import io.headgate.configuration.read.AddressReader;
 import io.headgate.configuration.template.TemplateConfig;
@@ -7,26 +7,21 @@ import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.configuration.yaml.TextRule;
 import io.headgate.configuration.yaml.YamlNode;
 import io.headgate.configuration.yaml.YamlValue;
-import io.headgate.importer.haproxy.syntax.HaproxyDirective;
-import io.headgate.importer.output.Units;
-import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.source.Ledger;
 import io.headgate.proxy.template.Template;
 import io.headgate.proxy.template.TemplateSyntaxException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
 
 /** Tests text of the source with the configuration reader's own rules, before it is written to a key. Stateless. */
-final class AcceptedValues {
-    static final int MAX_PORT = 65_535;
+public final class AcceptedValues {
+    public static final int MAX_PORT = 65_535;
 
     private AcceptedValues() {}
 
     /** Returns whether a key of this kind accepts a value, provided that its groups and maps exist. */
-    static boolean accepts(Template.Kind kind, ValueTemplate value) {
+    public static boolean accepts(Template.Kind kind, ValueTemplate value) {
         if (value.isLiteral()) {
             return TemplateConfig.read(scalar(value.text()), kind, /* match= */ null) != null;
         }
@@ -40,37 +35,20 @@ final class AcceptedValues {
         }
     }
 
-    static boolean isHeaderValue(ValueTemplate value) {
+    public static boolean isHeaderValue(ValueTemplate value) {
         return accepts(Template.Kind.HEADER, value);
     }
 
-    /** Returns whether {@code headers} can edit a header, whose name is in lower case. */
-    static boolean isEditableHeader(String name) {
-        return TextRule.TOKEN.accepts(name)
-                && !name.equals("host")
-                && !HeaderActions.HOP_BY_HOP.matcher(name).matches();
-    }
-
-    /** Returns the header that an option names, in lower case, or reports that it cannot be edited. */
-    static Optional<String> headerName(String written, HaproxyDirective line) {
-        String name = written.toLowerCase(Locale.ROOT).replaceFirst(":$", "");
-        if (!isEditableHeader(name)) {
-            line.entry().unsupported("Headgate cannot send a header named " + written + ".");
-            return Optional.empty();
-        }
-        return Optional.of(name);
-    }
-
-    static boolean isEndpoint(String address) {
+    public static boolean isEndpoint(String address) {
         return AddressReader.endpoint(scalar(address)) != null;
     }
 
-    static boolean isBind(String address) {
+    public static boolean isBind(String address) {
         return AddressReader.bind(scalar(address)) != null;
     }
 
     /** Returns the nearest duration within a range, and reports if that is another one. */
-    static Duration within(Duration time, Duration min, Duration max, Ledger.Entry entry) {
+    public static Duration within(Duration time, Duration min, Duration max, Ledger.Entry entry) {
         Duration nearest = Collections.min(List.of(Collections.max(List.of(time, min)), max));
         if (!nearest.equals(time)) {
             entry.differs("The nearest time that Headgate accepts is " + Units.duration(nearest) + ".");
