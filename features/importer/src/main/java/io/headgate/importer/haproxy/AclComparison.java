@@ -69,7 +69,7 @@ record AclComparison(
                                 .map(each -> origin.test(each, this::ofPath))
                                 .toList()));
             case FetchedSample.Lookup lookup -> ofLookup(lookup);
-            case FetchedSample.Rate rate -> StickCounters.exceeds(rate, texts);
+            case FetchedSample.Rate rate -> StickCounters.exceeds(rate, texts, entry);
             case FetchedSample.Flag(var isSet) -> ofFlag(isSet);
             case FetchedSample.Count(var header, var countsLines) -> ofCount(header, countsLines);
             case FetchedSample.Target(var path) -> withPatterns(patterns -> new UrlComparison(this, path).of(patterns));

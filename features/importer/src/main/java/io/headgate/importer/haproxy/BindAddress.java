@@ -135,6 +135,14 @@ record BindAddress(HaproxyDirective line, String bind, int port, KeywordOptions 
         return options.has("ssl");
     }
 
+    /** Returns whether clients can use HTTP/2, which the listener offers with TLS unless {@code alpn} omits it. */
+    boolean hasHttp2() {
+        return isTls()
+                ? !options.has("no-alpn")
+                        && (!options.has("alpn") || options.value("alpn").contains("h2"))
+                : options.value("proto").equals("h2");
+    }
+
     /** Returns whether only processes on this machine can connect. */
     boolean isLocal() {
         return bind.matches("unix:.*|127\\..*|\\[::1].*");

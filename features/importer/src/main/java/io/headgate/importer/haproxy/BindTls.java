@@ -38,8 +38,7 @@ record BindTls(HaproxyFile file, BindAddress address) {
                     .filter(alpn -> alpn.value().matches("[!-~&&[^,]]{1,64}(,[!-~&&[^,]]{1,64}){0,15}"))
                     .ifPresent(alpn ->
                             listener.map("tls").put("alpn", List.of(alpn.value().split(",", -1))));
-        } else if (options.has("no-alpn")
-                || (options.has("alpn") && !options.value("alpn").contains("h2"))) {
+        } else if (!address.hasHttp2()) {
             listener.put("http2", false);
         }
         Stream<String> words = Stream.concat(

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /** The value of a sample expression such as {@code req.hdr(host),lower}, as far as it is known at import time. */
@@ -70,7 +71,12 @@ sealed interface FetchedSample {
      * @param settings the keys of a limit that counts the same clients
      * @param includesRequest whether the request that a rule tests has been counted
      */
-    record Rate(String table, @Nullable Duration period, OutputMap settings, boolean includesRequest)
+    record Rate(
+            String table,
+            @Nullable Duration period,
+            OutputMap settings,
+            boolean includesRequest,
+            OptionalInt requestsPerConnection)
             implements FetchedSample {}
 
     /** A general purpose counter, which is positive under a condition and otherwise 0. */

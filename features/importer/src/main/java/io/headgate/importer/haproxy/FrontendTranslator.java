@@ -137,9 +137,12 @@ final class FrontendTranslator {
     }
 
     private void limitSessions(HaproxyDirective line, RequestBranch start) {
-        int rate = Math.min(line.number(line.word(2)), StickCounters.MAX_BURST);
+        int each = StickCounters.REQUESTS_PER_CONNECTION;
+        long rate = Math.min((long) line.number(line.word(2)) * each, StickCounters.MAX_BURST);
         if (rate > 0) {
-            line.entry().differs("It counts requests, not connections. One that would wait 10 seconds gets 429.");
+            line.entry()
+                    .differs(StickCounters.countsRequests(each, rate + " in 1s")
+                            + " A request that would wait 10 seconds gets 429.");
             OutputMap limit =
                     OutputMap.of("rate", rate + "/s").put("key", "all").put("max-wait", "10s");
             start.addLimit(actions.limit(start.frontend().name(), limit.source(line.entry())));

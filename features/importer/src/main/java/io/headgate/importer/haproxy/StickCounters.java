@@ -10,10 +10,12 @@ import io.headgate.importer.output.AcceptedValues;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.Units;
 import io.headgate.importer.output.ValueTemplate;
+import io.headgate.importer.source.Ledger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,6 +32,12 @@ record StickCounters(HaproxyFile file, RequestBranch branch, HaproxyDirective li
     /** Fetches such as {@code sc_http_req_rate}, {@code sc0_conn_cur} and {@code src_get_gpc0}. */
     static final Pattern FETCH = Pattern.compile(
             "(?:sc([0-2]?)|src|table)_((?:http_req|http_err|http_fail|conn|sess)_rate|conn_cur|(?:get|inc)_gpc0)");
+
+    /**
+     * The requests that a limit allows for each connection of the source's. It covers a page with its resources, and is
+     * the number of concurrent HTTP/2 streams that HAProxy allows by default.
+     */
+    static final int REQUESTS_PER_CONNECTION = 100;
 
     static final int MAX_BURST = 10_000_000;
     private static final int MAX_CONCURRENCY = 1_000_000;
@@ -232,17 +240,16 @@ record StickCounters(HaproxyFile file, RequestBranch branch, HaproxyDirective li
         if (!key.get().equals("client")) {
             limit.put("missing", "skip");
         }
+        OptionalInt perConnection = OptionalInt.empty();
         switch (type) {
             case "http_err_rate" -> limit.put("count", CLIENT_ERRORS);
             case "http_fail_rate" -> limit.put("count", SERVER_ERRORS);
             case "http_req_rate" -> {}
-            default ->
-                line.entry()
-                        .differs("It counts requests, not connections: idle ones are not limited, and a"
-                                + " browser that reuses one reaches the limit sooner. Review the number.");
+            case "conn_cur" -> perConnection = OptionalInt.of(branch.bind().hasHttp2() ? REQUESTS_PER_CONNECTION : 1);
+            default -> perConnection = OptionalInt.of(REQUESTS_PER_CONNECTION);
         }
         return new FetchedSample.Rate(
-                table, stored.group(1) == null ? null : source.time(stored.group(1)), limit, isTracked);
+                table, stored.group(1) == null ? null : source.time(stored.group(1)), limit, isTracked, perConnection);
     }
 
     /** Returns the condition under which {@code gpc0} is positive, if only rates of the same key increment it. */
@@ -327,8 +334,14 @@ record StickCounters(HaproxyFile file, RequestBranch branch, HaproxyDirective li
         return (name.startsWith("map.") ? name : SampleMaps.variableOf(maps.copy(variable))).replaceFirst("\\.", ":");
     }
 
+    /** Returns the difference to report for a limit on connections. */
+    static String countsRequests(int perConnection, String total) {
+        return "It counts requests, and allows " + perConnection + " for each connection: " + total
+                + ". Idle connections are not counted.";
+    }
+
     /** Returns the condition on a counter, for words such as {@code gt 20}. */
-    static AclCondition exceeds(FetchedSample.Rate rate, List<String> words) {
+    static AclCondition exceeds(FetchedSample.Rate rate, List<String> words, Ledger.Entry entry) {
         Duration period = rate.period();
         if (!String.join(" ", words).matches("[gl][te] [0-9]{1,9}")
                 || (period != null
@@ -340,7 +353,10 @@ record StickCounters(HaproxyFile file, RequestBranch branch, HaproxyDirective li
         long allowed = Long.parseLong(words.get(1))
                 - (words.getFirst().matches("ge|lt") ? 1 : 0)
                 + (rate.includesRequest() ? 0 : 1);
-        int count = Math.clamp(allowed, 1, period == null ? MAX_CONCURRENCY : MAX_BURST);
+        int count = Math.clamp(
+                allowed * rate.requestsPerConnection().orElse(1), 1, period == null ? MAX_CONCURRENCY : MAX_BURST);
+        String total = count + (period == null ? " in flight" : " in " + Units.duration(period));
+        rate.requestsPerConnection().ifPresent(each -> entry.differs(countsRequests(each, total)));
         OutputMap limit = period == null
                 ? OutputMap.of("concurrency", count)
                 : OutputMap.of("rate", count + "/" + Units.duration(period)).put("burst", count);

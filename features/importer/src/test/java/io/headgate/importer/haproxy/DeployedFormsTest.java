@@ -38,7 +38,7 @@ final class DeployedFormsTest {
     option httpchk; http-check expect status 200,404; http-check disable-on-404; default-server check | status: "200"
     server a a:80 track b/a; backend b; option httpchk /up; server a a:81 check | health-port: 81
     cookie "a b" insert dynamic maxlife 3600            | persistence: { cookie: endpoint, ttl: 1h }
-    rate-limit sessions 10                              | rate: 10/s, key: all
+    rate-limit sessions 10                              | rate: 1000/s, key: all
     option http-restrict-req-hdr-names delete           | header-underscores: drop
     balance                                             | read: per-try
     http-request deny if { method get }                 | template: "${method}", regex: get

@@ -32,13 +32,31 @@ final class StickTablesTest {
     @CsvSource(delimiter = '|', textBlock = """
     track-sc0 src; http-request deny if { sc0_conn_cur ge 10 }        | { concurrency: 9, key: client }
     deny if { src_conn_cur ge 10 }; http-request track-sc1 src        | { concurrency: 10, key: client }
-    track-sc0 src; http-request deny if { sc_conn_rate(0) gt 20 }     | rate: "20/3s", burst: 20
-    track-sc0 src; http-request deny unless { src_conn_rate lt 20 }   | rate: "19/3s", burst: 19
+    track-sc0 src; http-request deny if { sc_conn_rate(0) gt 20 }     | rate: "2000/3s", burst: 2000
+    track-sc0 src; http-request deny unless { src_conn_rate lt 20 }   | rate: "1900/3s", burst: 1900
     track-sc0 base32+src; http-request deny if { sc0_conn_cur gt 1 }  | ${client}
     track-sc0 hdr_ip(x-forwarded-for,-1); http-request deny if { sc0_http_req_rate gt 5 } | key: "map:x-forwarded-for"
     """)
     void aCounterBecomesALimit(String rules, String expected) throws IOException {
         assertThat(imported(TABLE + "http-request " + rules)).contains(expected, "limits: [app");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 500", "alpn h2, 500", "alpn http/1.1, 5", "no-alpn, 5"})
+    void aConnectionHasManyRequestsInFlightOnlyWithHttp2(String options, int requests) throws IOException {
+        ImportedProxy imported = ImportedProxy.of(directory, """
+            listen app
+              mode http
+              bind :443 ssl crt a.pem %s
+              stick-table type ip size 1m store conn_cur
+              tcp-request connection track-sc0 src
+              tcp-request connection reject if { sc0_conn_cur gt 5 }
+              server a a:80
+            """.formatted(options));
+
+        assertThat(imported.complete()).contains("concurrency: " + requests + ",");
+        assertThat(imported.result().findings())
+                .anyMatch(finding -> finding.message().contains(": " + requests + " in flight."));
     }
 
     @Test
