@@ -8,6 +8,7 @@ import io.headgate.importer.haproxy.AclPattern.Mode;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
 import io.headgate.importer.source.Ledger;
+import io.headgate.importer.source.UnsetVariables;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -45,6 +47,12 @@ record AclComparison(
     private static final AclCondition HAS_CERTIFICATE =
             AclCondition.test(Subject.CERTIFICATE, "", List.of(AclPattern.ANYTHING));
 
+    static final Undecidable NEEDS_VARIABLE = new Undecidable(
+            "The comparison needs an environment variable that is not set. Give it HAProxy's value and import again.");
+
+    private static final Set<Subject> DEFERRABLE = Set.of(
+            Subject.AUTHORITY, Subject.HOST, Subject.HEADER, Subject.HEADER_ITEM, Subject.COOKIE, Subject.PARAMETER);
+
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");
     private static final Pattern NUMERIC = Pattern.compile("eq|[gl][et]|[0-9]{1,9}|[0-9]{0,9}[:-][0-9]{0,9}");
     private static final Pattern NETWORK = Pattern.compile("([0-9.]+|[0-9a-fA-F.:]*:[0-9a-fA-F.:]*)(?:/([0-9.]+))?");
@@ -56,6 +64,9 @@ record AclComparison(
             Pattern.compile("/\\\\?/|/\\{2|/\\\\\\./|\\\\\\.\\\\\\.|[%;]|\\\\\\\\");
 
     AclCondition of(FetchedSample sample) {
+        if (texts.stream().anyMatch(text -> !UnsetVariables.in(text).isEmpty()) && !canDefer(sample)) {
+            return NEEDS_VARIABLE;
+        }
         return switch (sample) {
             case FetchedSample.Unavailable(var reason) -> new Undecidable(reason);
             case FetchedSample.Approximate(var standIn, var reason) ->
@@ -93,6 +104,14 @@ record AclComparison(
         };
     }
 
+    /** Returns whether the patterns may have variables that Headgate reads when it starts. */
+    private boolean canDefer(FetchedSample sample) {
+        if (sample instanceof FetchedSample.Part part) {
+            return method.matches("|str") && DEFERRABLE.contains(part.subject());
+        }
+        return sample instanceof FetchedSample.Approximate || sample instanceof FetchedSample.Absent;
+    }
+
     private AclCondition ofFlag(AclCondition isSet) {
         return switch (String.join(" ", texts)) {
             case "gt 0", "ge 1" -> isSet;
@@ -104,7 +123,7 @@ record AclComparison(
 
     private AclCondition ofText(ValueTemplate text) {
         if (text.isLiteral()) {
-            return ofConstant(text.text());
+            return UnsetVariables.in(text.text()).isEmpty() ? ofConstant(text.text()) : NEEDS_VARIABLE;
         }
         return text.parts().size() == 1
                         && text.parts().getFirst() instanceof ValueTemplate.Variable(var name)

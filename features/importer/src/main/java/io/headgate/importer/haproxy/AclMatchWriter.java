@@ -102,6 +102,7 @@ final class AclMatchWriter {
         if (test.patterns().contains(AclPattern.ANYTHING) && test.subject() != Subject.COOKIE) {
             values.add(OutputMap.of("present", true));
         } else if (isWhole
+                && !first.isDeferred()
                 && test.patterns()
                         .equals(List.of(AclPattern.exactly(first.text().strip())))) {
             values.add(first.text());

@@ -1,6 +1,7 @@
 package io.headgate.importer.haproxy;
 
 import io.headgate.importer.output.WholeRegex;
+import io.headgate.importer.source.UnsetVariables;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -26,6 +27,11 @@ record AclPattern(Mode mode, String text, boolean ignoreCase) {
         return new AclPattern(Mode.EXACT, text, /* ignoreCase= */ false);
     }
 
+    /** Returns whether the text has an environment variable that Headgate reads when it starts. */
+    boolean isDeferred() {
+        return !UnsetVariables.in(text).isEmpty();
+    }
+
     /** Returns whether the pattern can become a regular expression of at most {@code maxLength} characters. */
     boolean fits(int maxLength) {
         return (mode == Mode.REGEX ? WholeRegex.ofSearch(text, ignoreCase).isPresent() : text.matches("[ -~]*"))
@@ -38,7 +44,8 @@ record AclPattern(Mode mode, String text, boolean ignoreCase) {
      * @param anything the expression for any other part of the text
      */
     String regex(String anything) {
-        String quoted = WholeRegex.quote(text);
+        // The look-ahead fails if the variable is empty, because only a separator can follow then.
+        String quoted = UnsetVariables.edited(WholeRegex.quote(text), name -> "(?=[^ ,;:])\\Q" + name + "\\E");
         String flags = ignoreCase ? "(?i)" : "";
         return switch (mode) {
             case EXACT -> flags + quoted;
@@ -66,6 +73,9 @@ record AclPattern(Mode mode, String text, boolean ignoreCase) {
 
     /** Returns true only if every text that matches this pattern also matches the other. */
     boolean implies(AclPattern other) {
+        if (isDeferred() || other.isDeferred()) {
+            return equals(other);
+        }
         Matcher start = REGEX_OF_PREFIX.matcher(other.text);
         if (other.mode == Mode.REGEX
                 && start.matches()
@@ -79,6 +89,9 @@ record AclPattern(Mode mode, String text, boolean ignoreCase) {
 
     /** Returns true only if no text matches both patterns. */
     boolean excludes(AclPattern other) {
+        if (isDeferred() || other.isDeferred()) {
+            return false;
+        }
         if (mode == Mode.EXACT && other.mode != Mode.REGEX) {
             return !other.inAnyCase().matches(text);
         }

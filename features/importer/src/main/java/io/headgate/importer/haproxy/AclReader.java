@@ -3,6 +3,7 @@ package io.headgate.importer.haproxy;
 import io.headgate.importer.haproxy.AclCondition.Subject;
 import io.headgate.importer.haproxy.AclCondition.Undecidable;
 import io.headgate.importer.haproxy.syntax.HaproxyDirective;
+import io.headgate.importer.source.UnsetVariables;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -132,6 +133,7 @@ record AclReader(
         String method = isShort ? shorthand.group(2) : "";
         boolean ignoreCase = false;
         List<String> patterns = new ArrayList<>();
+        List<String> missing = new ArrayList<>();
         int next = start + 1;
         while (next < line.words().size() && line.word(next).matches("-[-a-zA-Z]")) {
             String flag = line.word(next++);
@@ -142,11 +144,8 @@ record AclReader(
             } else if (flag.equals("-m")) {
                 method = line.word(next++);
             } else if (flag.equals("-f")) {
-                Optional<List<String>> listed = file.lines(line.word(next++), line);
-                if (listed.isEmpty()) {
-                    return new Undecidable(line.word(next - 1) + " is not on this machine.");
-                }
-                patterns.addAll(listed.get());
+                String name = line.word(next++);
+                file.lines(name, line).ifPresentOrElse(patterns::addAll, () -> missing.add(name));
             } else if (!flag.equals("-n")) {
                 return new Undecidable("The importer does not know the ACL flag " + flag + ".");
             }
@@ -157,6 +156,14 @@ record AclReader(
                 && rule.ruleSet().equals("tcp-request connection")
                 && branch.bind().options().has("accept-proxy")) {
             return new Undecidable("The rule tests the sender of the PROXY header. List it in trusted-proxies.");
+        }
+        if (branch.isTcp() && !UnsetVariables.in(patterns.toString()).isEmpty()) {
+            return AclComparison.NEEDS_VARIABLE;
+        }
+        if (!missing.isEmpty()) {
+            var inline =
+                    new AclComparison(method, ignoreCase, patterns, () -> rule.needsExactCondition(file), line.entry());
+            return withMissingLists(fetch, missing, inline, line);
         }
         Matcher httpAuth = HTTP_AUTH.matcher(fetch);
         if (httpAuth.matches()) {
@@ -196,6 +203,35 @@ record AclReader(
         return condition.leaves().anyMatch(Undecidable.class::isInstance)
                 ? computed(sample, comparison).orElse(condition)
                 : condition;
+    }
+
+    /** Looks a client or a host up in a map file for each list that is not on this machine. */
+    private AclCondition withMissingLists(
+            String fetch, List<String> lists, AclComparison inline, HaproxyDirective line) {
+        var samples = new SampleExpressions(file, branch, line);
+        FetchedSample sample = samples.sample(fetch);
+        String match = sample instanceof FetchedSample.Part part
+                ? switch (part.subject()) {
+                    case CLIENT, ADDRESS -> inline.method().matches("|ip") ? "ip" : "";
+                    case AUTHORITY -> inline.method().matches("|str") ? "str" : "";
+                    default -> "";
+                }
+                : "";
+        if (match.isEmpty() || branch.isTcp() || lists.stream().anyMatch(name -> name.matches("(?s).*[,()'\"].*"))) {
+            return new Undecidable(lists.getFirst() + " is not on this machine.");
+        }
+        List<AclCondition> any = new ArrayList<>();
+        if (!inline.texts().isEmpty()) {
+            any.add(inline.of(sample));
+        }
+        String key = fetch + (inline.ignoreCase() && match.equals("str") ? ",lower" : "");
+        var found = new AclComparison("found", /* ignoreCase= */ false, List.of(), inline.mustBeExact(), line.entry());
+        for (String list : lists) {
+            line.entry()
+                    .differs(list + " is missing. Save it as " + list + ".map, with a space and 1 after each pattern.");
+            any.add(found.of(samples.sample(key + ",map_" + match + "(" + list + ".map)")));
+        }
+        return AclCondition.anyOf(any);
     }
 
     /**

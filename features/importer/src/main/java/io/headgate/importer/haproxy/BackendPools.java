@@ -57,7 +57,11 @@ final class BackendPools {
         HaproxySection backend = use.backend();
         Map<String, BackendServer> endpoints = new LinkedHashMap<>();
         for (BackendServer server : BackendServer.of(backend)) {
-
+            if (server.address().matches(".*:[+-][0-9]+")
+                    && file.files().unsetVariables().isStandIn(use.listenerPort())) {
+                server.line().entry().unsupported("An offset needs the listener's port. Set its variable.");
+                continue;
+            }
             server.endpoint(use.listenerPort()).ifPresent(address -> {
                 if (endpoints.putIfAbsent(address, server) != null) {
                     server.line().entry().differs("A pool lists an address once, with the first server's options.");

@@ -114,10 +114,10 @@ final class FrontendTranslator {
         List<PlannedRoute> routes =
                 bound.isHttp() ? http(start, listener) : new TcpFrontend(file, actions, start).addTo(listener);
         connections(bound.frontend(), address, routes, listener);
-        String name = output.addListener(
-                bound.frontend().name() + (address.port() == 0 ? "" : "-" + address.port()), listener);
-        covered.forEach(other -> share(routesWithin(bound, other), name, address.port()));
-        share(routes, name, address.port());
+        int port = file.files().unsetVariables().isStandIn(address.port()) ? 0 : address.port();
+        String name = output.addListener(bound.frontend().name() + (port == 0 ? "" : "-" + port), listener);
+        covered.forEach(other -> share(routesWithin(bound, other), name, port));
+        share(routes, name, port);
         if (bound.isHttp()) {
             addPolicyHosts(start.certificates(), name);
         }
@@ -152,17 +152,17 @@ final class FrontendTranslator {
     /** Returns the routes of a frontend on one address, for the listener that has its port on all addresses. */
     private List<PlannedRoute> routesWithin(Bound wildcard, Bound single) {
         Ledger.Entry entry = single.address().line().entry();
-        if (!wildcard.isPlainHttp() || !single.isPlainHttp()) {
+        String address = single.address().localAddress();
+        if (!wildcard.isPlainHttp()
+                || !single.isPlainHttp()
+                || !file.files().unsetVariables().named(address).equals(address)) {
             entry.unsupported("It is left out, because another listener has this port on all addresses.");
             return List.of();
         }
         entry.differs("It shares the listener for all addresses, with that one's timeouts and limits.");
         RequestBranch start = start(single);
         start.facts()
-                .require(AclCondition.test(
-                        Subject.VARIABLE,
-                        "local-address",
-                        List.of(AclPattern.exactly(single.address().localAddress()))));
+                .require(AclCondition.test(Subject.VARIABLE, "local-address", List.of(AclPattern.exactly(address))));
         return http(start, new OutputMap());
     }
 

@@ -26,7 +26,7 @@ public final class HaproxyImporter implements Importer {
         HaproxyFile source = HaproxyParser.parse(file, files, ledger, environment, output);
         new FrontendTranslator(source, output).translate();
         source.maps().removeUnused();
-        source.sections().forEach(HaproxyVerdicts::complete);
+        source.sections().forEach(section -> HaproxyVerdicts.complete(section, source));
         return output;
     }
 }

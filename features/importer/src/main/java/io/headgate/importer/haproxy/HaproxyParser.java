@@ -1,5 +1,6 @@
 package io.headgate.importer.haproxy;
 
+import io.headgate.importer.haproxy.syntax.FallbackBackends;
 import io.headgate.importer.haproxy.syntax.HaproxyDirective;
 import io.headgate.importer.haproxy.syntax.HaproxyLexer;
 import io.headgate.importer.haproxy.syntax.HaproxySection;
@@ -78,6 +79,7 @@ final class HaproxyParser {
             throw new SourceException(file + " has no sections (expected: frontend or listen)");
         }
         parser.assumeHttpInFragment();
+        FallbackBackends.merge(parser.sections);
         HaproxySection global = Objects.requireNonNullElse(
                 parser.global, new HaproxySection(parser.sections.getFirst().header(), List.of()));
         return new HaproxyFile(

@@ -15,6 +15,13 @@ import java.util.regex.Pattern;
 final class HaproxyVerdicts {
     static final String NO_CACHE = "Headgate has no response cache.";
 
+    private static final String OWN_RESPONSE = "Headgate sends its own response for such errors.";
+
+    /** The end of the pages for 400 and 408 that come with HAProxy. */
+    private static final Pattern STOCK_TEXT =
+            Pattern.compile("\\n\\n<html><body><h1>40[08] [\\w -]+</h1>\\s*Your browser"
+                    + " (sent an invalid request|didn't send a complete request in time)\\.\\s*</body></html>\\s*$");
+
     private record Rule(Pattern keyword, BiConsumer<Ledger.Entry, String> verdict, String message) {}
 
     /** The first rule whose expression matches the first words of a directive applies. */
@@ -74,8 +81,8 @@ final class HaproxyVerdicts {
                     "errorfile [0-9]+ (/dev/null|" + LocalReplies.STOCK_PAGE.pattern() + ")",
                     "Headgate sends its own short text in place of HAProxy's page."),
             unsupported(
-                    "(errorfile|errorloc\\d*|http-error status) (400|408|413|414|431) (?!.*/errors/[0-9]+\\.http).*",
-                    "Headgate sends its own response for such errors."),
+                    "(errorfile|errorloc\\d*|http-error status) (400|408|413|414|431) (?!(.*/)?errors/[0-9]+\\.http).*",
+                    OWN_RESPONSE),
             differs(
                     "errorfiles?|errorloc\\d*|http-error",
                     "No route uses the page. If Headgate has this error, it sends its own short text."),
@@ -110,15 +117,15 @@ final class HaproxyVerdicts {
         return new Rule(Pattern.compile("(?s)(?:" + keywords + ")(?: .*)?"), Ledger.Entry::unsupported, advice);
     }
 
-    static void complete(HaproxySection section) {
+    static void complete(HaproxySection section, HaproxyFile file) {
         Ledger.Entry header = section.header().entry();
         switch (section.kind()) {
-            case "global", "defaults", "http-errors" -> byKeyword(section);
+            case "global", "defaults", "http-errors" -> byKeyword(section, file);
             case "frontend", "backend", "listen" -> {
                 if (header.hasVerdict()
                         || section.all("bind").stream()
                                 .anyMatch(line -> line.entry().hasVerdict())) {
-                    byKeyword(section);
+                    byKeyword(section, file);
                 } else {
                     whole(section, entry -> entry.unnecessary("No request reaches this section."));
                 }
@@ -145,12 +152,24 @@ final class HaproxyVerdicts {
         }
     }
 
+    /** Checks the content, because a custom page often replaces the stock one under the same name. */
+    private static boolean isCustomPageForBadRequests(HaproxyDirective line, HaproxyFile file) {
+        return line.is("errorfile")
+                && line.words().size() == 3
+                && line.word(1).matches("400|408|413|414|431")
+                && file.findPage(line.word(2), line).isPresent()
+                && file.page(line.word(2), line)
+                        .filter(page ->
+                                page.isBlank() || STOCK_TEXT.matcher(page).find())
+                        .isEmpty();
+    }
+
     private static void whole(HaproxySection section, Consumer<Ledger.Entry> verdict) {
         verdict.accept(section.header().entry());
         section.ownDirectives().forEach(line -> verdict.accept(line.entry()));
     }
 
-    private static void byKeyword(HaproxySection section) {
+    private static void byKeyword(HaproxySection section, HaproxyFile file) {
         section.header().entry().translated();
         for (HaproxyDirective line : section.ownDirectives()) {
             if (section.kind().matches("frontend|backend|listen")
@@ -158,6 +177,8 @@ final class HaproxyVerdicts {
                     && !line.entry().hasVerdict()
                     && line.word(0).matches("(req|rsp)i?(add|rep)|stats")) {
                 line.entry().unnecessary("HAProxy ignores it in TCP mode.");
+            } else if (!line.entry().hasVerdict() && isCustomPageForBadRequests(line, file)) {
+                line.entry().unsupported(OWN_RESPONSE);
             } else if (!line.entry().hasVerdict() && LegacyRules.action(line).isPresent()) {
                 line.entry().unnecessary("It has no effect on any request.");
             } else if (!line.entry().hasVerdict() || line.is("stats admin")) {

@@ -300,7 +300,10 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
                 bind.options().has("accept-proxy")
                         ? unavailable("dst behind the PROXY protocol")
                         : FetchedSample.part(Subject.VARIABLE, "local-address");
-            case "dst_port" -> FetchedSample.constant(bind.port());
+            case "dst_port" ->
+                file.files().unsetVariables().isStandIn(bind.port())
+                        ? new FetchedSample.Text(ValueTemplate.variable("port"))
+                        : FetchedSample.constant(bind.port());
             case "hostname" -> FetchedSample.variable("hostname");
             case "ssl_fc_protocol" ->
                 bind.isTls() ? FetchedSample.part(Subject.VARIABLE, "tls-version") : new FetchedSample.Absent();

@@ -336,8 +336,8 @@ final class SampleMaps {
     private AclCondition asLookup(ValueTest test) {
         boolean ignoreCase = test.patterns().getFirst().ignoreCase();
         boolean isAddress = test.subject() == Subject.CLIENT || test.subject() == Subject.ADDRESS;
-        boolean isUniform =
-                test.patterns().stream().allMatch(each -> each.mode() == Mode.EXACT && each.ignoreCase() == ignoreCase);
+        boolean isUniform = test.patterns().stream()
+                .allMatch(each -> each.mode() == Mode.EXACT && each.ignoreCase() == ignoreCase && !each.isDeferred());
         if (!isUniform
                 || (!isAddress
                         && test.subject() != Subject.AUTHORITY

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * form that its place requires, so the translation and the check of its output need no special cases. Afterwards the
  * stand-ins become {@code !env} values. Confined to one import.
  *
- * <p>A translation must neither compare a stand-in with other text, nor put it into a regular expression.
+ * <p>A translation must neither compare a stand-in with other text, nor put it into a regular expression unquoted.
  */
 public final class UnsetVariables {
     private static final Pattern WORD = Pattern.compile("unset\\d+variable");
@@ -37,6 +37,8 @@ public final class UnsetVariables {
         HOST("%s.net", "one host name, without a scheme or port"),
         ENDPOINT("%s.net:1", "one HOST:PORT, without a scheme"),
         PORT("", "a port"),
+        ADDRESS("", "an IP address"),
+        BIND("", "one ADDRESS:PORT, with an IP address"),
         URL("https://%s.net", "a URL"),
         PATH("/%s", "an absolute path"),
         EMAIL("a@%s.net", "an email address");
@@ -69,12 +71,30 @@ public final class UnsetVariables {
     /** Returns the text that takes the place of a variable. A port must follow a colon. */
     public String standIn(String name, Form form) {
         return standIns.computeIfAbsent(List.of(name, form), _ -> {
-            String text =
-                    form == Form.PORT ? unusedPort() : form.format.replace("%s", "unset" + names.size() + "variable");
+            String text = switch (form) {
+                case PORT -> unusedPort();
+                case ADDRESS -> reservedAddress();
+                case BIND -> reservedAddress() + ":" + unusedPort();
+                default -> form.format.replace("%s", "unset" + names.size() + "variable");
+            };
             names.put(text, name);
             anyStandIn = null;
             return text;
         });
+    }
+
+    private String reservedAddress() {
+        return "240.255." + (names.size() >> Byte.SIZE) + "." + (names.size() & 0xff);
+    }
+
+    /** Returns whether a port is the stand-in for one, or part of the stand-in for an address with a port. */
+    public boolean isStandIn(int port) {
+        return names.keySet().stream().anyMatch(text -> (":" + text).endsWith(":" + port) && in(text).isEmpty());
+    }
+
+    /** Returns a text with an edit applied to each stand-in that {@link #in} finds. */
+    public static String edited(String text, UnaryOperator<String> edit) {
+        return WORD.matcher(text).replaceAll(found -> Matcher.quoteReplacement(edit.apply(found.group())));
     }
 
     private String unusedPort() {
@@ -84,7 +104,7 @@ public final class UnsetVariables {
         return String.valueOf(nextPort);
     }
 
-    /** Returns the stand-ins in a text, other than ports. */
+    /** Returns the stand-ins in a text, other than ports and IP addresses. */
     public static List<String> in(String text) {
         return WORD.matcher(text).results().map(MatchResult::group).toList();
     }
@@ -117,7 +137,9 @@ public final class UnsetVariables {
         }
         if (anyStandIn == null) {
             anyStandIn = Pattern.compile(names.keySet().stream()
-                    .map(each -> in(each).isEmpty() ? "(?<=:)" + each + "(?!\\d)" : Pattern.quote(each))
+                    .map(each -> (FIVE_DIGITS.matcher(each).matches() ? "(?<=:)" : "")
+                            + Pattern.quote(each)
+                            + (in(each).isEmpty() ? "(?!\\d)" : ""))
                     .collect(Collectors.joining("|")));
         }
         return anyStandIn

@@ -6,6 +6,10 @@ import io.headgate.importer.source.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +44,8 @@ final class DeployedFormsTest {
     cookie "a b" insert dynamic maxlife 3600            | persistence: { cookie: endpoint, ttl: 1h }
     rate-limit sessions 10                              | rate: 1000/s, key: all
     option http-restrict-req-hdr-names delete           | header-underscores: drop
+    http-request deny unless { src -f /absent/a 10.0.0.1 } | match: network, file: /absent/a.map
+    http-request deny if { hdr(host) -i -f /absent/h }  | ignore-case: true, file: /absent/h.map
     balance                                             | read: per-try
     http-request deny if { method get }                 | template: "${method}", regex: get
     http-request deny unless { dst 10.0.0.0/8 }         | key: "${local-address}", match: network
@@ -83,6 +89,77 @@ final class DeployedFormsTest {
 
         assertThat(imported.reported(Verdict.UNSUPPORTED)).isEmpty();
         assertThat(imported.result().yaml()).contains("!env \"${A}:${P}\"", "!env \"${B}\"", "!env \"db.${C}:80\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+    bind *:${P}; http-request set-header A %[dst_port]  | !env "0.0.0.0:${P}"
+    bind "${A}:81"                                      | !env "${A}:81"
+    bind "$B",:81                                       | !env "${B}"
+    bind :443 ssl crt "${D}/a.pem"                      | !env "${D}/a.pem"
+    http-request set-header A "Bearer ${T}"             | !env "Bearer ${T}"
+    redirect location "$U"                              | !env "${U}"
+    stats enable; stats auth "${U}:${P}"                | stats.htpasswd
+    """)
+    void otherUnsetVariablesAreReadByHeadgate(String lines, String expected) throws IOException {
+        ImportedProxy imported = ImportedProxy.listen(directory, lines);
+
+        imported.complete();
+        assertThat(imported.result().yaml()).contains(expected).doesNotContain("65535", "240.255", "unset0");
+    }
+
+    @Test
+    void anEmptyVariableInAPatternMatchesNothing() throws IOException {
+        String yaml = ImportedProxy.listen(directory, "http-request deny unless { hdr(key) \"$T\" }")
+                .result()
+                .yaml();
+        Matcher regex = Pattern.compile("regex: !env '([^']*)'").matcher(yaml);
+
+        assertThat(regex.find()).as(yaml).isTrue();
+        assertThat("a+b").matches(regex.group(1).replace("${T}", "a+b"));
+        assertThat("aab").doesNotMatch(regex.group(1).replace("${T}", "a+b"));
+        assertThat(List.of("", ",", "a,,b", "a, ,b"))
+                .noneMatch(value -> value.matches(regex.group(1).replace("${T}", "")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+    server s s:80                         | { address: "s:80", backup: 1 }
+    errorfile 503 /absent/down.http       | file: /absent/down.html
+    server s s:80; http-request deny      |
+    """)
+    void aBackendForWhenAnotherIsDownJoinsItsPool(String spare, @Nullable String expected) throws IOException {
+        ImportedProxy imported = ImportedProxy.of(directory, """
+            defaults
+              mode http
+            frontend web
+              bind :80
+              acl down nbsrv(main) lt 1
+              use_backend spare if down
+              default_backend main
+            backend main
+              server a a:80 check
+            backend spare
+              %s
+            """.formatted(spare.replace("; ", "\n")));
+
+        if (expected == null) {
+            assertThat(imported.reported(Verdict.UNSUPPORTED)).contains("acl down nbsrv(main) lt 1");
+        } else {
+            assertThat(imported.complete()).contains(expected);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Your browser sent an invalid request., DIFFERS", "Call us., UNSUPPORTED"})
+    void aPageForBadRequestsIsJudgedByItsContent(String text, Verdict verdict) throws IOException {
+        Files.writeString(
+                Files.createDirectory(directory.resolve("errors")).resolve("400.http"),
+                "HTTP/1.0 400 Bad\r\n\r\n<html><body><h1>400 Bad request</h1>\n" + text + "\n</body></html>\n");
+
+        assertThat(ImportedProxy.listen(directory, "errorfile 400 errors/400.http")
+                        .reported(verdict))
+                .contains("errorfile 400 errors/400.http");
     }
 
     @Test

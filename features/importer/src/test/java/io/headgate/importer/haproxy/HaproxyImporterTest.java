@@ -52,9 +52,9 @@ final class HaproxyImporterTest {
             listen a; bind :80; maxconn 5x         | :3: maxconn: 5x (expected: a number)
             listen a; bind :80; use_backend        | :3: use_backend: an argument is missing
             listen a; bind :80; use_backend a if { | :3: use_backend: } is missing
-            listen a; bind "${NONE}:80"            | :2: bind: $NONE is not set
-            listen a; acl bad src "$NONE"          | :2: acl: $NONE is not set
-            listen a; block if { src "$NONE" }     | :2: block: $NONE is not set
+            listen a; bind "10.${NONE}:80"         | :2: bind: $NONE is not set
+            listen a; acl bad "$NONE" 1            | :2: acl: $NONE is not set
+            listen a; block if "$NONE"             | :2: block: $NONE is not set
             listen a; .if defined(A)               | :2: .endif is missing
             """)
     void aMalformedFileIsRejectedWithItsLine(String lines, String message) {
@@ -68,7 +68,10 @@ final class HaproxyImporterTest {
             strings = {
                 "http-request auth unless { http_auth(users) }",
                 "http-request deny if { sc_http_req_rate(0) gt 20 }",
-                "http-request deny unless { src -f /missing.lst }",
+                "http-request deny if { hdr_sub(user-agent) -f /missing.lst }",
+                "http-request deny if { src \"$NONE\" }",
+                "http-request deny unless { hdr_beg(key) \"$NONE\" }",
+                "http-request set-header A \"$NONE\"; http-request deny if { hdr(a) b }",
                 "http-request allow if { ssl_fc_cipher ann }; http-request deny",
                 "http-request lua.check",
                 "http-requst deny",

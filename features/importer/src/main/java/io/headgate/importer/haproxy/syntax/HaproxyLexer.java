@@ -127,13 +127,17 @@ public final class HaproxyLexer {
         }
         position = variable.end();
         String name = Objects.requireNonNullElse(variable.group(1), variable.group(2));
-        if (!environment.containsKey(name)
-                && variable.group(3) == null
-                && variable.group(4) == null
-                && isServerAddress()) {
-            UnsetVariables.Form form = formInAddress();
-            word.append(unset.standIn(name, form));
-            deferred.add(form.difference("$" + name));
+        Optional<UnsetVariables.Form> form =
+                environment.containsKey(name) || variable.group(3) != null || variable.group(4) != null
+                        ? Optional.empty()
+                        : UnsetPlaces.form(
+                                words, word.toString(), line.substring(position).replace("\"", ""));
+        if (form.isPresent()) {
+            word.append(unset.standIn(name, form.get()));
+            // The accounts go into a file, so the output has no use for their variables.
+            if (!words.getFirst().equals("stats")) {
+                deferred.add(form.get().difference("$" + name));
+            }
             return;
         }
         variables.add(name);
@@ -153,22 +157,5 @@ public final class HaproxyLexer {
             word.append(parts[i]);
             inWord = !word.isEmpty();
         }
-    }
-
-    private boolean isServerAddress() {
-        return words.size() == 2
-                ? words.getFirst().equals("server")
-                : words.size() == 3 && words.getFirst().equals("server-template");
-    }
-
-    private UnsetVariables.Form formInAddress() {
-        if (word.toString().endsWith(":")) {
-            return UnsetVariables.Form.PORT;
-        }
-        String rest = line.substring(position).replace("\"", "");
-        if (word.isEmpty() && rest.matches("(?s)(\\s.*)?")) {
-            return UnsetVariables.Form.ENDPOINT;
-        }
-        return word.isEmpty() && rest.startsWith(":") ? UnsetVariables.Form.HOST : UnsetVariables.Form.TEXT;
     }
 }

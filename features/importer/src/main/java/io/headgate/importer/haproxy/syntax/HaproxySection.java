@@ -36,6 +36,12 @@ public final class HaproxySection {
         }
     }
 
+    /** Removes a rule that is one of the section's own directives. */
+    void remove(HaproxyDirective rule) {
+        directives.remove(rule);
+        byFirstWord.getOrDefault(rule.word(0), new ArrayList<>()).remove(rule);
+    }
+
     public HaproxyDirective header() {
         return header;
     }
