@@ -33,12 +33,12 @@ public final class CaddyImporter implements Importer {
         var output = new OutputConfig();
         var options = new GlobalOptions();
         var context = new SiteContext(file, options.order(), options.logs(), files.unsetVariables(), output);
-        List<CaddySite> sites = new ArrayList<>();
+        List<CaddyDirective> siteBlocks = new ArrayList<>();
         for (CaddyDirective block : blocks) {
             if (block.name().startsWith("&(")) {
                 context.addNamedRoute(block);
             } else if (!block.name().isEmpty()) {
-                sites.add(new CaddySite(block, options, context));
+                siteBlocks.add(block);
             } else if (block.equals(blocks.getFirst())) {
                 options.read(block);
             } else {
@@ -48,6 +48,9 @@ public final class CaddyImporter implements Importer {
                                 + " missing?");
             }
         }
+        List<CaddySite> sites = SitePaths.join(siteBlocks).stream()
+                .map(block -> new CaddySite(block, options, context))
+                .toList();
         if (sites.isEmpty()) {
             throw new SourceException(file + " has no site. Is an environment variable for its address missing?");
         }

@@ -33,8 +33,8 @@ record SiteAddress(String host, int port, boolean isTls) {
     static SiteAddress parse(String text, CaddyDirective site, GlobalOptions options) {
         Matcher form = FORM.matcher(text.toLowerCase(Locale.ROOT));
         if (!form.matches()) {
-            throw site.invalid(text + " (expected: an address such as example.com or http://:8080). Write a path as"
-                    + " a handle block, and an environment variable as {$NAME}.");
+            throw site.invalid(text + " (expected: an address such as example.com or http://:8080). Write an"
+                    + " environment variable as {$NAME}.");
         }
         boolean isHttp = "http".equals(form.group(1));
         int port = isHttp ? options.httpPort() : options.httpsPort();

@@ -321,6 +321,10 @@ final class CaddyImporterTest {
                 "redir https://{header.A}{uri} | respond: { status: 302 }",
                 "rewrite * \"/a b\"; reverse_proxy a:1 | path: /a%20b",
                 "header Content-Type text; respond a | set: { content-type: text }",
+                "uri query +a \"b c\"; reverse_proxy a:1 | a=b+c${&query}",
+                "reverse_proxy a:1 {; transport http {; keepalive off; }; } | idle: 1s",
+                "reverse_proxy a:1 {; transport fastcgi {; env SCRIPT_FILENAME /a.cgi; }; } | SCRIPT_FILENAME: /a.cgi",
+                "reverse_proxy a:1 {; transport fastcgi {; root /b; split .py; }; } | root: /b, extension: .py",
                 "metrics /metrics | stats: prometheus",
                 "reverse_proxy a:1 {; request_buffers 1MB; } | buffer: { request: true }",
                 "reverse_proxy {; dynamic srv _http._tcp.a.test; } | endpoints: [{ srv: _http._tcp.a.test }]",
@@ -337,6 +341,14 @@ final class CaddyImporterTest {
 
         assertThat(imported.output()).contains(expected);
         assertThat(imported.reported(Verdict.UNSUPPORTED)).isEmpty();
+    }
+
+    @Test
+    void sitesThatDifferInTheirPathsShareAHost() throws IOException {
+        Imported imported = translate(
+                ":8080 {; respond all; }; :8080/a/* {; respond short; };" + " :8080/a/b/* {; respond long; }");
+
+        assertThat(imported.output()).containsSubsequence("/a/b/", "body: long", "/a/", "body: short", "body: all");
     }
 
     /** {@link #translate} checks the output. */

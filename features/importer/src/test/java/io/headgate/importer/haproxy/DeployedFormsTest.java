@@ -110,7 +110,7 @@ final class DeployedFormsTest {
 
     @Test
     void anEmptyVariableInAPatternMatchesNothing() throws IOException {
-        String yaml = ImportedProxy.listen(directory, "http-request deny unless { hdr(key) \"$T\" }")
+        String yaml = ImportedProxy.listen(directory, "http-request deny if !{ hdr(key) \"$T\" }")
                 .result()
                 .yaml();
         Matcher regex = Pattern.compile("regex: !env '([^']*)'").matcher(yaml);

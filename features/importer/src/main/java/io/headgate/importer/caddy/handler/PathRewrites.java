@@ -6,6 +6,8 @@ import io.headgate.importer.caddy.request.NoEquivalentException;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
 import io.headgate.importer.caddy.syntax.CaddyValues;
 import io.headgate.importer.output.WholeRegex;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -35,8 +37,26 @@ final class PathRewrites {
                 }
                 replace(directive.arg(1), directive.arg(2), request);
             }
-            default -> throw new NoEquivalentException("Headgate replaces the query only as a whole: use rewrite.");
+            case "query" -> addParameters(directive, request);
+            default -> throw new NoEquivalentException("The importer does not know this operation of uri.");
         }
+    }
+
+    private static void addParameters(CaddyDirective directive, CaddyRequest request) {
+        var placeholders = new CaddyPlaceholders(request);
+        var query = new StringBuilder("?");
+        for (CaddyDirective edit :
+                directive.args().size() > 1 ? List.of(directive.shifted().inner()) : directive.children()) {
+            if (!edit.name().matches("\\+[\\w.-]+")) {
+                throw new NoEquivalentException("Headgate adds parameters, or replaces the whole query: use rewrite.");
+            }
+            String value = URLEncoder.encode(placeholders.literal(edit.arg(0)), StandardCharsets.UTF_8);
+            query.append(edit.name().substring(1)).append('=').append(value).append('&');
+        }
+        directive
+                .entry()
+                .differs("The new parameters come first, and the others are neither sorted nor encoded again.");
+        request.rewrite(query + "{query}");
     }
 
     static void stripPrefix(String prefix, CaddyRequest request) {

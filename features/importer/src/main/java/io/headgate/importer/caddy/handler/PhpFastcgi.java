@@ -43,6 +43,51 @@ final class PhpFastcgi {
         index = option("index", "index.php").replaceFirst("^/", "");
     }
 
+    /** Translates a {@code reverse_proxy} with {@code transport fastcgi}, which forwards every request. */
+    static ChainOutcome ofTransport(CaddyDirective proxy, ChainState state, SiteContext context) {
+        if (!proxy.children("rewrite").isEmpty()) {
+            throw new NoEquivalentException("With the transport fastcgi, write rewrite as a directive of its own.");
+        }
+        List<CaddyDirective> options = new ArrayList<>();
+        for (CaddyDirective option : proxy.children()) {
+            options.addAll(option.name().equals("transport") ? option.children() : List.of(option));
+        }
+        options.add(new CaddyDirective("index", List.of("off"), List.of(), proxy.entry()));
+        var flat = new CaddyDirective(proxy.name(), proxy.args(), options, proxy.entry());
+        var php = new PhpFastcgi(flat, state, context, _ -> false);
+        if (flat.children("split").isEmpty()) {
+            return php.runWithoutScript();
+        }
+        proxy.entry()
+                .differs("A path that ends in a slash runs its index.php, and PATH_TRANSLATED is not sent. A script in"
+                        + " the site's own root must exist on this machine.");
+        return php.translate().orElseGet(() -> {
+            OutputMap route = php.route();
+            route.map("cgi").put("script", php.request.path()).put("if-missing", "forward");
+            return ChainOutcome.of(route);
+        });
+    }
+
+    /** Without {@code split}, the script's name is empty and the whole path is {@code PATH_INFO}. */
+    private ChainOutcome runWithoutScript() {
+        OutputMap route = route();
+        OutputMap cgi = route.map("cgi").put("script", "/").put("if-missing", "forward");
+        String root = context.absoluteRoot(scriptRoot(), directive);
+        OutputMap standard = OutputMap.of("SCRIPT_FILENAME", root)
+                .put("PATH_INFO", request.path())
+                .put(
+                        "PATH_TRANSLATED",
+                        ValueTemplate.literal(root.replaceFirst("/$", "")).plus(request.path()));
+        for (String name : List.of("SCRIPT_NAME", "DOCUMENT_URI")) {
+            if (!cgi.map("variables").has(name)) {
+                standard.put(name, "");
+                cgi.add("keep-empty", name);
+            }
+        }
+        cgi.put("variables", standard.putAll(cgi.map("variables")));
+        return ChainOutcome.of(route);
+    }
+
     private String option(String name, String otherwise) {
         List<CaddyDirective> options = directive.children(name);
         return options.isEmpty() ? otherwise : options.getLast().arg(0);

@@ -24,6 +24,10 @@ final class ReverseProxy {
     static ChainOutcome translate(CaddyDirective directive, ChainState state, SiteContext context) {
         directive.translated();
         try {
+            if (directive.children("transport").stream()
+                    .anyMatch(each -> each.arg(0).equals("fastcgi"))) {
+                return PhpFastcgi.ofTransport(directive, state, context);
+            }
             OutputMap route = forward(directive, state, context, /* isFastCgi= */ false);
             if (!state.request().path().equals(CaddyRequest.PATH)) {
                 route.map("rewrite").put("path", state.request().path());

@@ -53,7 +53,7 @@ final class UpstreamPool {
         }
         for (CaddyDirective transport : directive.children("transport")) {
             if (!transport.arg(0).equals("http")) {
-                throw new NoEquivalentException("The importer translates the transport http, and php_fastcgi.");
+                throw new NoEquivalentException("The importer translates the transports http and fastcgi.");
             }
             // The PROXY header depends on the protocol, which a later option may set.
             transport.children().stream()
@@ -199,7 +199,8 @@ final class UpstreamPool {
             }
             case "keepalive" -> {
                 if (option.arg(0).equals("off")) {
-                    option.unsupported("Headgate reuses connections. Lower the pool's timeouts.idle instead.");
+                    option.entry().differs("Headgate still reuses a connection that has been idle for less than 1s.");
+                    pool.map("timeouts").put("idle", "1s");
                 } else {
                     pool.map("timeouts").put("idle", CaddyValues.timeout(option, Duration.ofSeconds(1)));
                 }

@@ -37,16 +37,18 @@ final class UnsetPlaces {
         if (start.matches("(http-(request|response) )?redirect (code \\d+ )?(location|prefix)")) {
             return Optional.of(before.isEmpty() ? Form.URL : Form.TEXT);
         }
-        boolean isPattern = keyword.equals("acl")
-                ? words.size() > 2
-                : words.lastIndexOf("{") > words.lastIndexOf("}")
-                        && !words.getLast().equals("{");
+        boolean isPattern = keyword.equals("acl") ? words.size() > 2 : isAfterFetchInBraces(words);
         if (isPattern && words.getLast().equals("-f") && before.isEmpty()) {
             return Optional.of(Form.PATH);
         }
         boolean isValue = start.matches("stats auth|http-(request|response|after-response) (set|add)-header \\S+")
                 && !before.matches("(?s).*%\\[[^]]*");
         return Optional.of(Form.TEXT).filter(_ -> isPattern || isValue);
+    }
+
+    private static boolean isAfterFetchInBraces(List<String> words) {
+        int open = Math.max(words.lastIndexOf("{"), words.lastIndexOf("!{"));
+        return open > words.lastIndexOf("}") && open < words.size() - 1;
     }
 
     private static Form inAddress(String before, String after, Form host, Form whole) {
