@@ -3,6 +3,7 @@ package io.headgate.importer.haproxy;
 import io.headgate.importer.haproxy.AclCondition.Subject;
 import io.headgate.importer.haproxy.AclCondition.Undecidable;
 import io.headgate.importer.haproxy.syntax.HaproxyDirective;
+import io.headgate.importer.output.WholeRegex;
 import io.headgate.importer.source.UnsetVariables;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -23,6 +24,9 @@ import java.util.regex.Pattern;
 record AclReader(
         HaproxyFile file, RequestBranch branch, ProxyRule rule, Function<HaproxyUsers, AclCondition> credentials) {
     private static final Pattern HTTP_AUTH = Pattern.compile("http_auth(_group)?\\(([^,()]+)\\)");
+
+    private static final Pattern ENCODED_PARAMETER = Pattern.compile("(?:urlp|url_param)\\(([\\w.-]*%[\\w.%-]+)\\)");
+    private static final Pattern PLAIN_VALUE = Pattern.compile("[!-~&&[^&;]]+");
 
     private static final Undecidable UNKNOWN_CREDENTIALS = new Undecidable("Headgate checks credentials only to require"
             + " them. Use http-request auth unless http_auth, with one userlist of this file.");
@@ -165,6 +169,16 @@ record AclReader(
                     new AclComparison(method, ignoreCase, patterns, () -> rule.needsExactCondition(file), line.entry());
             return withMissingLists(fetch, missing, inline, line);
         }
+        Matcher encoded = ENCODED_PARAMETER.matcher(fetch);
+        if (encoded.matches()
+                && method.matches("|str")
+                && !ignoreCase
+                && !branch.isTcp()
+                && branch.query().equals(RequestBranch.QUERY)
+                && patterns.stream().allMatch(PLAIN_VALUE.asMatchPredicate())
+                && UnsetVariables.in(fetch + patterns).isEmpty()) {
+            return inRawQuery(encoded.group(1), patterns, line);
+        }
         Matcher httpAuth = HTTP_AUTH.matcher(fetch);
         if (httpAuth.matches()) {
             boolean isPlain = method.isEmpty() && !ignoreCase && patterns.isEmpty() == (httpAuth.group(1) == null);
@@ -203,6 +217,15 @@ record AclReader(
         return condition.leaves().anyMatch(Undecidable.class::isInstance)
                 ? computed(sample, comparison).orElse(condition)
                 : condition;
+    }
+
+    /** Headgate decodes the names of parameters and HAProxy does not, so this searches the query's text. */
+    private static AclCondition inRawQuery(String name, List<String> values, HaproxyDirective line) {
+        List<String> regexes = values.stream()
+                .map(value -> "(?:^|[&;])" + WholeRegex.quote(name + "=" + value) + "(?:[&;]|$)")
+                .toList();
+        return new AclComparison("reg", /* ignoreCase= */ false, regexes, () -> true, line.entry())
+                .of(FetchedSample.part(Subject.VARIABLE, "query"));
     }
 
     /** Looks a client or a host up in a map file for each list that is not on this machine. */

@@ -46,6 +46,7 @@ final class DeployedFormsTest {
     option http-restrict-req-hdr-names delete           | header-underscores: drop
     http-request deny unless { src -f /absent/a 10.0.0.1 } | match: network, file: /absent/a.map
     http-request deny if { hdr(host) -i -f /absent/h }  | ignore-case: true, file: /absent/h.map
+    http-request deny unless { urlp(a%5B%5D) b }        | ;])a%5B%5D=b(?:[
     balance                                             | read: per-try
     http-request deny if { method get }                 | template: "${method}", regex: get
     http-request deny unless { dst 10.0.0.0/8 }         | key: "${local-address}", match: network
