@@ -6,6 +6,7 @@ import io.headgate.proxy.io.HttpChannelOptions;
 import io.headgate.proxy.l4.Layer4Listeners;
 import io.headgate.proxy.l4.TlsPassthrough;
 import io.headgate.proxy.route.HttpListener;
+import io.headgate.proxy.route.RouteAction;
 import io.headgate.proxy.route.SocketFile;
 import io.headgate.proxy.stats.ProxyEvent;
 import io.headgate.proxy.stats.TlsRejection;
@@ -93,6 +94,15 @@ final class DownstreamChannelInitializer extends ChannelInitializer<Channel> {
             var connection = new DownstreamConnection(listener, client, local, /* tls= */ null, worker.requestPath());
             channel.pipeline().addLast(new Http1Downstream(worker, listener, connection));
         } else {
+            RouteAction.Redirect redirect = listener.listener().redirect();
+            if (redirect != null) {
+                channel.pipeline().addLast(new ClearTextDetector(() -> {
+                    var connection =
+                            new DownstreamConnection(listener, client, local, /* tls= */ null, worker.requestPath());
+                    connection.redirectAll(redirect);
+                    return new Http1Downstream(worker, listener, connection);
+                }));
+            }
             if (listener.listener().passthrough() != null && channel instanceof EpollSocketChannel socket) {
                 channel.pipeline().addLast(new TlsPassthrough(layer4.apply(worker), listener, socket, client));
             }

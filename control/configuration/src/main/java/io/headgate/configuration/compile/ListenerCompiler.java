@@ -58,17 +58,14 @@ final class ListenerCompiler {
 
     @SuppressWarnings("NullAway") // it does not see @Nullable on a nested type that it reads from a class file
     private HttpListener http(ListenerConfig.Http config, HostTable<VirtualHost> hosts) throws IOException {
-        ServerTls tls = null;
-        io.headgate.proxy.route.RouteAction.Redirect redirect = null;
-        switch (config.transport()) {
-            case ListenerConfig.Transport.ClearText(var toHttps) -> {
-                if (toHttps != null) {
-                    redirect = new io.headgate.proxy.route.RouteAction.Redirect(
-                            toHttps.status(), null, "https", null, toHttps.port(), null, null);
-                }
-            }
-            case ListenerConfig.Transport.Tls transport -> tls = tlsCompiler.listener(config, transport);
-        }
+        ServerTls tls = config.transport() instanceof ListenerConfig.Transport.Tls transport
+                ? tlsCompiler.listener(config, transport)
+                : null;
+        ListenerConfig.HttpsRedirect toHttps = config.transport().redirect();
+        var redirect = toHttps == null
+                ? null
+                : new io.headgate.proxy.route.RouteAction.Redirect(
+                        toHttps.status(), null, "https", null, toHttps.port(), null, null);
         ListenerConfig.Http.Limits limits = config.limits();
         ListenerConfig.Http.Timeouts timeouts = config.timeouts();
         return new HttpListener(

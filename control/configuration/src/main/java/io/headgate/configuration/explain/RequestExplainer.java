@@ -60,7 +60,7 @@ public record RequestExplainer(
             return RequestExplanation.withoutRoute(listener.name(), null, "400 bad-path: the path is invalid.");
         }
         boolean isSecure = request.origin().isSecure();
-        if (listener.redirect() != null && !isSecure) {
+        if (listener.redirect() != null && listener.tls() == null && !isSecure) {
             return RequestExplanation.withoutRoute(listener.name(), null, "The listener redirects to HTTPS.");
         }
         RequestHead head = request.head();

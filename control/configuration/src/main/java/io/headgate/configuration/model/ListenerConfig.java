@@ -665,6 +665,10 @@ public sealed interface ListenerConfig {
     /** What is under HTTP. */
     sealed interface Transport {
 
+        /** Returns the response to requests over plain HTTP, if it is a redirect. */
+        @Nullable
+        HttpsRedirect redirect();
+
         /** Protocol {@code http}; with {@code redirect} every request is answered with a redirect to https. */
         record ClearText(@Nullable HttpsRedirect redirect) implements Transport {}
 
@@ -677,6 +681,7 @@ public sealed interface ListenerConfig {
          * @param clientAuth the policy of hosts without their own; null: clients are not asked for certificates
          * @param names what applies to particular SNI names, before {@code certificates}
          * @param defaultSni the name, in lower case, that stands in for the SNI name of a client that sends none
+         * @param redirect the response to plain HTTP; null: such a connection is closed
          */
         record Tls(
                 List<Certificate> certificates,
@@ -685,7 +690,8 @@ public sealed interface ListenerConfig {
                 List<String> groups,
                 @Nullable ClientAuthConfig clientAuth,
                 TlsNames names,
-                @Nullable String defaultSni)
+                @Nullable String defaultSni,
+                @Nullable HttpsRedirect redirect)
                 implements Transport {
             public Tls {
                 certificates = List.copyOf(certificates);
@@ -701,7 +707,15 @@ public sealed interface ListenerConfig {
                     List<String> groups,
                     @Nullable ClientAuthConfig clientAuth,
                     TlsNames names) {
-                this(certificates, minVersion, ciphers, groups, clientAuth, names, /* defaultSni= */ null);
+                this(
+                        certificates,
+                        minVersion,
+                        ciphers,
+                        groups,
+                        clientAuth,
+                        names,
+                        /* defaultSni= */ null,
+                        /* redirect= */ null);
             }
 
             /** Creates settings under which the names in the certificates decide which one is served. */
@@ -716,7 +730,12 @@ public sealed interface ListenerConfig {
 
             /** Returns the same settings with these {@link #names}. */
             public Tls withNames(TlsNames others) {
-                return new Tls(certificates, minVersion, ciphers, groups, clientAuth, others, defaultSni);
+                return new Tls(certificates, minVersion, ciphers, groups, clientAuth, others, defaultSni, redirect);
+            }
+
+            /** Returns the same settings with this {@link #redirect}. */
+            public Tls withRedirect(@Nullable HttpsRedirect other) {
+                return new Tls(certificates, minVersion, ciphers, groups, clientAuth, names, defaultSni, other);
             }
         }
     }
@@ -796,7 +815,7 @@ public sealed interface ListenerConfig {
     }
 
     /**
-     * Where everything on a clear-text listener is sent.
+     * The redirect of a listener's requests over plain HTTP.
      *
      * @param status 301, 302, 303, 307 or 308
      * @param port of the https listener as clients see it

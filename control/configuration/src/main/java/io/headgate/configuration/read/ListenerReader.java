@@ -198,10 +198,11 @@ public final class ListenerReader {
     }
 
     private @Nullable Transport tls(YamlSection section) {
-        onlyWith(section, Protocol.HTTPS, "http", "redirect-to-https");
+        HttpsRedirect redirect = section.read("redirect-to-https", ListenerReader::redirect);
         // CertificateReview requires certificates unless a host has an issuer.
         List<Certificate> certificates = section.read("certificates", List.of(), this::certificates);
-        return section.object("tls", settings -> tls.read(settings, certificates));
+        Transport.Tls transport = section.object("tls", settings -> tls.read(settings, certificates));
+        return transport == null ? null : transport.withRedirect(redirect);
     }
 
     private @Nullable List<Certificate> certificates(YamlValue value) {
@@ -385,7 +386,7 @@ public final class ListenerReader {
         if (protocol == Protocol.UDP) {
             onlyWith(section, protocol, "https, tcp or rate-limit", "certificates", "tls");
         }
-        onlyWith(section, protocol, "http", "redirect-to-https");
+        onlyWith(section, protocol, "http or https", "redirect-to-https");
         onlyWith(section, protocol, "http or https", "http2", "header-underscores");
         onlyWith(section, protocol, "rate-limit", "domains", "client-ca");
     }

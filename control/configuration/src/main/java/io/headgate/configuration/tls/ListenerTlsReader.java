@@ -83,7 +83,8 @@ public final class ListenerTlsReader {
                 groups,
                 section.read("client-auth", clientAuth::read),
                 TlsNames.NONE,
-                section.read("default-sni", ListenerTlsReader::serverName));
+                section.read("default-sni", ListenerTlsReader::serverName),
+                /* redirect= */ null);
     }
 
     private static @Nullable String serverName(YamlValue value) {

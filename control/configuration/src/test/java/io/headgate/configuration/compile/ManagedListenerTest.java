@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.proxy.stats.TlsRejection;
 import io.headgate.testkit.Await;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -170,6 +172,23 @@ final class ManagedListenerTest {
             assertThat(plain.get(SHOP, path)).isEqualTo("200 token.thumbprint");
             testbed.managed().removeHttpChallenge("token");
             assertThat(plain.get(SHOP, path)).startsWith("301");
+        }
+    }
+
+    @Test
+    void anHttpsListenerRedirectsPlainHttpAndNeverServesIt() throws Exception {
+        String host = "legacy.example.com";
+        String trusting = FILE + ", trusted-proxies: [127.0.0.1/32]";
+        testbed.serve("", trusting + ", redirect-to-https: { status: 307, port: 8443 }", HOSTS);
+
+        try (var plain = new TlsTestClient(new Socket(InetAddress.getLoopbackAddress(), testbed.httpsPort()));
+                TlsTestClient secure = testbed.connect(host)) {
+            assertThat(plain.get(host, "/a?b")).isEqualTo("307 https://" + host + ":8443/a?b");
+            assertThat(plain.get(host, "/", "X-Forwarded-Proto: https")).startsWith("307");
+            assertThat(secure.get(host, "/", "X-Forwarded-Proto: http")).isEqualTo("200 served");
+
+            testbed.serve("", trusting, HOSTS);
+            assertThat(plain.get(host)).startsWith("307");
         }
     }
 

@@ -62,8 +62,8 @@ final class Router {
             }
         }
         HttpListener listener = workerListener.listener();
-        RouteAction.Redirect redirectAll = listener.redirect();
-        if (redirectAll != null && !client.client().isSecure()) {
+        RouteAction.Redirect redirectAll = client.httpsRedirect(listener);
+        if (redirectAll != null) {
             return reply(exchange, Redirects.response(redirectAll, client, request, MatchedPath.ROOT));
         }
         VirtualHost host = listener.hosts().find(request.bytes(), request.hostStart(), request.hostEnd());

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param timeouts see {@link Timeouts}
  * @param trusted peers whose {@code X-Forwarded-*}, {@code Forwarded} and {@code X-Request-Id} are accepted
  * @param proxyProtocol whether trusted peers begin with a PROXY header
- * @param redirect the response to requests that did not arrive over HTTPS; null to route them
+ * @param redirect the response to requests that did not arrive over HTTPS; null to route them or, with
+ *     {@code tls}, to close their connection
  * @param hosts the virtual hosts by name
  * @param externalPort the port that clients connect to, if it is translated to that of {@code bind}; else 0
  * @param passthrough relays the connections for the SNI names that {@code tls} passes through; null if there are none

@@ -8,6 +8,7 @@ import io.headgate.proxy.filter.ClientIdentity;
 import io.headgate.proxy.message.ConnectionAuth;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.RequestOrigin;
+import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.route.Route;
 import io.headgate.proxy.route.RouteAction;
 import io.headgate.proxy.route.VirtualHost;
@@ -41,6 +42,9 @@ public final class DownstreamConnection implements LoggedConnection {
     private long hash;
     /** Null until a request needs an upstream connection of its own. */
     private @Nullable ClientBindings bindings;
+
+    /** Null unless the client has sent plain HTTP to an HTTPS listener. */
+    private RouteAction.@Nullable Redirect forcedRedirect;
 
     public DownstreamConnection(
             HttpWorkerListener listener,
@@ -77,6 +81,18 @@ public final class DownstreamConnection implements LoggedConnection {
     @Override
     public @Nullable SSLSession tlsSession() {
         return tls == null ? null : tls.session();
+    }
+
+    /** Gives every request this response, whatever its forwarding headers and any later configuration. */
+    public void redirectAll(RouteAction.Redirect redirect) {
+        forcedRedirect = redirect;
+    }
+
+    /** Returns the listener's redirect to HTTPS if it applies to the most recently read request, or null. */
+    public RouteAction.@Nullable Redirect httpsRedirect(HttpListener configured) {
+        return forcedRedirect != null || configured.tls() != null || client.isSecure()
+                ? forcedRedirect
+                : configured.redirect();
     }
 
     public RequestPath path() {
