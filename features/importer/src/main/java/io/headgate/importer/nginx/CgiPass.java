@@ -1,5 +1,6 @@
 package io.headgate.importer.nginx;
 
+import io.headgate.configuration.filter.cgi.CgiFilterType;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.output.OutputMap;
@@ -92,7 +93,11 @@ final class CgiPass {
         } else if (named == null) {
             pass.entry().differs("nginx sends no SCRIPT_FILENAME here, but Headgate does, so PHP runs the script.");
         }
-        scope.use("fastcgi_index").ifPresent(index -> cgi.put("index", index.arg(0)));
+        scope.use("fastcgi_index")
+                .ifPresent(index -> ResponseFilters.attempt(() -> cgi.put(
+                        "index",
+                        RouteValues.require(
+                                index, CgiFilterType.INDEX, index.arg(0).replaceFirst("^/", "")))));
         ifMissing(mentionsPhp() || (named != null && !isStatusPage(script.path())), isLocal);
         addVariables(standard);
         addRequestVariables(standard.get("SCRIPT_NAME"));
@@ -271,6 +276,7 @@ final class CgiPass {
             if (STANDARD.matcher(name + " " + parameter.arg(1)).matches()) {
                 return;
             }
+            RouteValues.require(parameter, CgiFilterType.NAME, name);
             ValueTemplate written = request.expand(parameter, parameter.arg(1));
             ValueTemplate value = written.equals(standard.get(name)) ? written : withScriptParts(written);
             boolean isOnlyName = request.server.hostNames.equals(List.of(value.text()));

@@ -68,8 +68,14 @@ final class FileTypes {
         configured.putAll(impliesStock ? STOCK : scope.all("types").isEmpty() ? MINIMAL : Map.of());
         for (NginxDirective table : scope.all("types")) {
             for (NginxDirective row : table.use().children()) {
+                if (row.name().equals("include")) {
+                    continue;
+                } else if (!TextRule.CONTENT_TYPE.accepts(row.name())) {
+                    table.entry().unsupported("The row for " + row.lastArg() + " has no valid media type.");
+                    continue;
+                }
                 row.args().stream()
-                        .filter(extension -> !row.name().equals("include") && extension.matches("[\\w+-]+"))
+                        .filter(extension -> extension.matches("[\\w+-]{1,64}"))
                         .forEach(extension -> configured.put(extension.toLowerCase(Locale.ROOT), row.name()));
             }
         }

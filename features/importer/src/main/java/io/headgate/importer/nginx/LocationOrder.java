@@ -1,5 +1,6 @@
 package io.headgate.importer.nginx;
 
+import io.headgate.configuration.yaml.TextRule;
 import io.headgate.importer.match.KnownText;
 import io.headgate.importer.match.PrefixIndex;
 import io.headgate.importer.match.RequestCondition;
@@ -246,7 +247,8 @@ final class LocationOrder {
         for (NginxDirective directive : block.own("location")) {
             Selector selector = Selector.of(directive);
             String text = selector.text();
-            boolean isPath = (text.startsWith("/") && !text.contains("//")) || (text.isEmpty() && selector.isPrefix());
+            boolean isPath = (text.startsWith("/") && TextRule.normal(selector.isPrefix() ? text + "x" : text))
+                    || (text.isEmpty() && selector.isPrefix());
             if (selector.isRegex() || (isPath && !selector.modifier().equals("@"))) {
                 locations.add(new Location(block.enter(directive), selector));
             }

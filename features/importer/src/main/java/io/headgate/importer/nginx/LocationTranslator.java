@@ -11,6 +11,7 @@ import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;
+import io.headgate.proxy.template.Template;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -28,6 +29,10 @@ final class LocationTranslator {
     /** Directives that generate the response in a way that Headgate cannot. */
     private static final Pattern OTHER_HANDLERS =
             Pattern.compile("scgi_pass|memcached_pass|content_by_lua.*|js_content|perl|.*_status_display");
+
+    /** A URL whose host, or the first label of it, is missing because a variable is empty. */
+    private static final Pattern WITHOUT_HOST = Pattern.compile(
+            "(?s)(https?|\\$\\{scheme})://(www\\.|\\.[\\w.-]+)?(:\\d+|:\\$\\{port})?((/|\\$\\{(uri|path)}).*)?");
 
     private static final String EMPTY_IMAGE = "<svg xmlns='http://www.w3.org/2000/svg' width='1' height='1'/>";
 
@@ -229,11 +234,22 @@ final class LocationTranslator {
         }
         var filters = new ResponseFilters(request);
         if (RewriteScript.isRedirect(status) && !result.text().equals(ValueTemplate.EMPTY)) {
+            if (WITHOUT_HOST.matcher(result.text().toString()).matches()) {
+                directive
+                        .entry()
+                        .differs("Where a variable leaves the URL without a host, as the capture of a server_name does"
+                                + " for other names, Headgate responds with 400 in place of a broken redirect.");
+                return filters.addTo(respond(400));
+            }
             // nginx sends a redirect with a page.
             request.variables.put("sent_http_content_type", ValueTemplate.literal("text/html"));
-            if (isNotForHttp(result.text()) || needsPlainHeader(result.text())) {
+            ValueTemplate location = request.bind(directive, result.text());
+            if (isNotForHttp(result.text()) || needsPlainHeader(result.text()) || isMalformed(location)) {
                 OutputMap route = respond(status);
-                route.map("headers").map("success").map("set").put("location", request.bind(directive, result.text()));
+                route.map("headers")
+                        .map("success")
+                        .map("set")
+                        .put("location", RouteValues.require(directive, Template.Kind.HEADER, location));
                 return filters.addTo(route);
             }
             return filters.addTo(OutputMap.of("redirect", redirect(directive, status, result.text())));
@@ -281,6 +297,12 @@ final class LocationTranslator {
                 || (location.toString().matches("https?://[\\w.:-]+/[!-~]*") && HeaderText.needsPlainHeader(location));
     }
 
+    /** Whether {@code redirect} rejects the spelling of a URL with a fixed host, or of a path with a fixed start. */
+    private static boolean isMalformed(ValueTemplate location) {
+        return location.toString().matches("(https?://[\\w.:-]+/|/[\\w.%-])[ -~]*")
+                && !RouteValues.accepts(Template.Kind.LOCATION, location);
+    }
+
     static OutputMap respond(int status) {
         return OutputMap.of("respond", OutputMap.of("status", status));
     }
@@ -307,17 +329,20 @@ final class LocationTranslator {
                 location.text().startsWith("/") || location.toString().matches("\\$\\{(uri|path|[1-9]|rest)}.*");
         if (isPath && request.scope.value("absolute_redirect", "on").equals("on")) {
             RequestTarget parts = RequestTarget.of(location);
-            if (SymbolicRequest.QUERY.equals(parts.query()) && location.uses("?query")) {
+            if (SymbolicRequest.QUERY.equals(parts.query())
+                    && location.uses("?query")
+                    && RouteValues.accepts(Template.Kind.PATH, parts.path())) {
                 return redirect.put("path", parts.path());
             }
-            location = ValueTemplate.variable("scheme")
+            ValueTemplate absolute = ValueTemplate.variable("scheme")
                     .plus("://")
                     .plus(ValueTemplate.variable("authority"))
                     .plus(location);
+            location = RouteValues.accepts(Template.Kind.LOCATION, absolute) ? absolute : location;
         } else if (!isPath && !location.toString().matches("(?s)(https?|\\$\\{scheme})://.+|\\$\\{map\\..*")) {
             throw new UntranslatableException(directive, "Redirect to a path or to an http or https URL.");
         }
-        return redirect.put("location", location);
+        return redirect.put("location", RouteValues.require(directive, Template.Kind.LOCATION, location));
     }
 
     private OutputMap content() {
@@ -362,11 +387,15 @@ final class LocationTranslator {
             directive.entry().differs("The path " + bound.text() + " gets a leading slash, which nginx does not add.");
             bound = ValueTemplate.literal("/").plus(bound);
         }
+        RouteValues.require(directive, Template.Kind.PATH, bound);
         if (bound.isLiteral() && query.equals(SymbolicRequest.QUERY)) {
             return bound.text();
         }
         OutputMap target = OutputMap.of("path", bound);
-        return query.equals(SymbolicRequest.QUERY) ? target : target.put("query", request.bind(directive, query));
+        return query.equals(SymbolicRequest.QUERY)
+                ? target
+                : target.put(
+                        "query", RouteValues.require(directive, Template.Kind.QUERY, request.bind(directive, query)));
     }
 
     /** Returns the target for the last argument of {@code try_files}, {@code index} or {@code error_page}. */

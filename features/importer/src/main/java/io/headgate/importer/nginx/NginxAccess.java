@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +50,7 @@ final class NginxAccess {
 
     private final Map<NginxDirective, Rules> rulesByBlock = new HashMap<>();
     private final Map<NginxDirective, List<NginxDirective>> unknown = new HashMap<>();
+    private final Map<NginxDirective, Boolean> ipv4DenyLists = new HashMap<>();
 
     /** Returns the first directive of a block that the importer does not know, and reports all of them. */
     Optional<SymbolicRequest.Denial> unknownIn(NginxDirective block) {
@@ -107,6 +109,33 @@ final class NginxAccess {
         }
         authenticators.reversed().forEach(name -> OutputConfig.requireFirst(keys, name));
         return keys;
+    }
+
+    /**
+     * Reports a deny list that IPv6 clients pass, if only Headgate lets them reach the server.
+     *
+     * @param listens the server's directives for one listener
+     */
+    void reportIpv6Clients(NginxScope server, List<NginxDirective> listens) {
+        if (NginxListeners.Address.areAllAnyIpv4(listens)
+                && Stream.concat(
+                                server.declaring("allow", "deny").map(NginxScope::block).stream(),
+                                server.block()
+                                        .descendants()
+                                        .filter(it -> it.name().matches("location|limit_except")))
+                        .anyMatch(block -> ipv4DenyLists.computeIfAbsent(block, NginxAccess::deniesOnlyIpv4))) {
+            listens.forEach(listen -> listen.entry()
+                    .differs("Headgate accepts IPv6 clients too, and the server's deny list of IPv4 networks lets them"
+                            + " in. Deny their networks too, or bind to one IPv4 address."));
+        }
+    }
+
+    private static boolean deniesOnlyIpv4(NginxDirective block) {
+        List<String> denied =
+                block.children("deny").stream().map(it -> it.arg(0)).toList();
+        return denied.stream().anyMatch(network -> network.matches("[0-9./]+"))
+                && !denied.contains(ALL)
+                && !denied.contains("::/0");
     }
 
     /** Returns the {@code access} of a stream server, which is empty if it has no rules. */

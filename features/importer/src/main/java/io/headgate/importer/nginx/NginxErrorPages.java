@@ -7,6 +7,7 @@ import io.headgate.importer.output.OutputMap;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Translates the {@code error_page} directives that apply to one route. Used once. */
@@ -62,6 +63,9 @@ final class NginxErrorPages {
             entry.put("internal-redirect", location.redirectTarget(page, redirect))
                     .put("as", "target");
         } else {
+            if (status != 0 && (status < 200 || status > 599 || status == 204 || status == NOT_MODIFIED)) {
+                throw new UntranslatableException(page, "Give the page a status from 200 to 599 that has a body.");
+            }
             entry.put("internal-redirect", location.target(page, target));
             if (as.startsWith("=")) {
                 entry.put("as", status == 0 ? "target" : (Object) status);
@@ -80,7 +84,7 @@ final class NginxErrorPages {
     private OutputMap statuses(NginxDirective page, boolean changesStatus) {
         var entry = new OutputMap();
         List<Integer> without = new ArrayList<>();
-        boolean hasOthers = false;
+        boolean hasOthers = request.server.translation.clearTextRedirects.translates(page);
         for (String text : page.use().args().subList(0, page.args().size() - (changesStatus ? 2 : 1))) {
             int status = NginxValues.number(page, text);
             if (status < 300 || status > 599) {
@@ -91,7 +95,7 @@ final class NginxErrorPages {
             if (!taken.add(status)) {
                 continue;
             }
-            if (isOwnCode ? mayReject(status) : status == NOT_MODIFIED && intercepts) {
+            if (isOwnCode ? mayReject(page, status) : status == NOT_MODIFIED && intercepts) {
                 without.add(status);
             } else if (status >= 400 ? !isOwnCode : intercepts) {
                 entry.add("status", status);
@@ -103,7 +107,9 @@ final class NginxErrorPages {
             }
         }
         for (int status : without) {
-            String message = "Headgate has no error page for the status " + status + ".";
+            String message = status == HTTP_ON_TLS_PORT
+                    ? "Headgate answers plain HTTP on a TLS port only with one redirect to the same URL over HTTPS."
+                    : "Headgate has no error page for the status " + status + ".";
             if (entry.isEmpty() && !hasOthers) {
                 page.entry().unsupported(message);
             } else {
@@ -113,11 +119,17 @@ final class NginxErrorPages {
         return entry;
     }
 
-    /** Whether the server can reject a request with one of nginx's own codes. */
-    private boolean mayReject(int code) {
-        return code == HEADERS_TOO_LARGE
-                || (request.server.hasTls()
-                        && (code == HTTP_ON_TLS_PORT || request.server.scope.isOn("ssl_verify_client")));
+    /** Whether the server can reject a request with one of nginx's own codes, and the output lacks the page. */
+    private boolean mayReject(NginxDirective page, int code) {
+        ServerTranslator server = request.server;
+        return switch (code) {
+            case HEADERS_TOO_LARGE -> true;
+            case HTTP_ON_TLS_PORT ->
+                server.hasTls()
+                        && ClearTextRedirects.page(server.scope).equals(Optional.of(page))
+                        && !server.translation.clearTextRedirects.translates(page);
+            default -> server.hasTls() && server.scope.isOn("ssl_verify_client");
+        };
     }
 
     /** Whether the route itself may respond with a status below 400. */

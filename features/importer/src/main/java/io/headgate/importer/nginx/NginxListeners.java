@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -73,11 +74,13 @@ final class NginxListeners {
             return isWildcard() ? new Address("", port) : this;
         }
 
+        static boolean areAllAnyIpv4(List<NginxDirective> listens) {
+            return listens.stream().allMatch(listen -> of(listen).host().equals(ANY_IPV4));
+        }
+
         /** Returns the value of {@code bind} for the listen directives of this socket. */
         String bind(List<NginxDirective> listens) {
-            boolean isOnlyIpv4 =
-                    listens.stream().allMatch(listen -> of(listen).host().equals(ANY_IPV4));
-            return port == 0 ? host : (isOnlyIpv4 ? ANY_IPV4 : host) + ":" + port;
+            return port == 0 ? host : (areAllAnyIpv4(listens) ? ANY_IPV4 : host) + ":" + port;
         }
     }
 
@@ -288,7 +291,12 @@ final class NginxListeners {
         var tls = new ListenerTls(translation, first, servers);
         if (isTls) {
             tls.addTo(listener.put("protocol", "https"));
+            translation.clearTextRedirects.addTo(listener, address.port(), servers);
         }
+        listens.stream()
+                .collect(Collectors.groupingBy(
+                        Listen::server, LinkedHashMap::new, Collectors.mapping(Listen::directive, Collectors.toList())))
+                .forEach(translation.access::reportIpv6Clients);
         servers.forEach(server -> server.use("http2"));
         if (servers.stream().allMatch(server -> server.value("http2", "on").equals("off"))) {
             listener.put("http2", false);

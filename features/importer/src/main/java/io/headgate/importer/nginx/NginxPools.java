@@ -5,6 +5,7 @@ import io.headgate.importer.nginx.health.NginxHealthChecks;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.nginx.syntax.NginxValues;
+import io.headgate.importer.output.AcceptedValues;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;
@@ -159,7 +160,7 @@ final class NginxPools {
             return "unix:" + files.apply(text.substring("unix:".length())).replaceAll("//+", "/");
         }
         String address = text.matches(".*:[0-9]+") || defaultPort == 0 ? text : text + ":" + defaultPort;
-        if (!address.matches("(\\[[0-9A-Fa-f:.]+]|[\\w.-]+):[0-9]{1,5}")) {
+        if (!address.matches("(\\[[0-9A-Fa-f:.]+]|[\\w.-]+):[0-9]{1,5}") || !AcceptedValues.isEndpoint(address)) {
             throw new UntranslatableException(directive, text + " is neither an upstream nor an address with a port.");
         }
         return address.toLowerCase(Locale.ROOT);

@@ -38,6 +38,7 @@ final class NginxTranslation {
     final NginxLimits limits;
     final NginxLogs logs;
     final NginxAccess access = new NginxAccess();
+    final ClearTextRedirects clearTextRedirects = new ClearTextRedirects();
     final RealIp realIp = new RealIp(this);
     final PathCaptures captures = new PathCaptures();
     final Lookups lookups;

@@ -168,6 +168,8 @@ final class NginxVariables {
             return client();
         } else if (EQUIVALENTS.containsKey(name)) {
             return ValueTemplate.variable(EQUIVALENTS.get(name));
+        } else if (name.matches("(?:(?:(?:sent|upstream)_)?http|cookie|arg)_(?:\\w{129,})?")) {
+            return PathCaptures.unknown("$" + name);
         } else if (name.startsWith("http_")) {
             return ValueTemplate.variable("header." + headerName(name, "http_"));
         } else if (name.startsWith("cookie_")) {

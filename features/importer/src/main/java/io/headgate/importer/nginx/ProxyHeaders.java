@@ -1,11 +1,14 @@
 package io.headgate.importer.nginx;
 
+import io.headgate.configuration.filter.cookies.CookiesFilterType;
 import io.headgate.configuration.yaml.ReservedHeaders;
+import io.headgate.configuration.yaml.TextRule;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
+import io.headgate.proxy.template.Template;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -141,11 +144,8 @@ final class ProxyHeaders {
     private void setHost(NginxDirective header) {
         route.map("rewrite").remove("host");
         ValueTemplate host = ResponseFilters.headerValue(request, header.use());
-        if (host.isLiteral() && host.text().matches(".*[/ ].*")) {
-            throw new UntranslatableException(header, "Write a host name with an optional port.");
-        }
         if (!host.equals(ValueTemplate.variable("authority")) && !host.equals(ValueTemplate.EMPTY)) {
-            route.map("rewrite").put("host", host);
+            route.map("rewrite").put("host", RouteValues.require(header, Template.Kind.HOST, host));
         }
     }
 
@@ -189,11 +189,15 @@ final class ProxyHeaders {
                     Replacement rule = Replacement.of(redirect, "Headgate replaces a prefix of the location.");
                     route.add(
                             "locations",
-                            OutputMap.of("from", request.value(redirect, rule.from()))
-                                    .put("to", request.value(redirect, rule.to())));
+                            OutputMap.of("from", locationPrefix(redirect, rule.from()))
+                                    .put("to", locationPrefix(redirect, rule.to())));
                 }
             });
         }
+    }
+
+    private ValueTemplate locationPrefix(NginxDirective redirect, String text) {
+        return RouteValues.require(redirect, Template.Kind.HEADER, request.value(redirect, text));
     }
 
     /** nginx replaces the whole value if the expression matches a part of it. */
@@ -282,6 +286,9 @@ final class ProxyHeaders {
             throw new UntranslatableException(rule, advice);
         }
         List<String> pieces = List.of(to.text().split("\\s*;\\s*", -1));
+        TextRule accepted = part.equals("path") ? CookiesFilterType.PATH : CookiesFilterType.DOMAIN;
+        RouteValues.require(rule, accepted, from.text());
+        RouteValues.require(rule, accepted, pieces.getFirst());
         OutputMap cookie =
                 OutputMap.of("name", "*").put(part, OutputMap.of("from", from).put("to", pieces.getFirst()));
         return addFlags(
@@ -296,7 +303,7 @@ final class ProxyHeaders {
             throw new UntranslatableException(rule, "Name each cookie, or all of them with *.");
         }
         return addFlags(
-                OutputMap.of("name", name),
+                OutputMap.of("name", RouteValues.require(rule, TextRule.TOKEN, name)),
                 rule,
                 rule.args().subList(1, rule.args().size()));
     }

@@ -10,6 +10,7 @@ import io.headgate.importer.nginx.syntax.NginxValues;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.Units;
 import io.headgate.importer.output.ValueTemplate;
+import io.headgate.proxy.template.Template;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
 /** Translates a location that passes requests to endpoints, with the directives of its module. */
 final class ProxyPass {
     private static final Pattern URL = Pattern.compile("(?is)(?:(https?|grpcs?|s?uwsgi)://)?(unix:[^:]+|[^/?]+):?(.*)");
+    private static final Pattern NOT_IN_URL = Pattern.compile("[^!-~]+");
     private static final Duration TUNNEL_TIMEOUT = Duration.ofHours(1);
     private static final long MAX_AUTH_SECONDS = 300;
     private static final int MAX_RETRIES = 5;
@@ -163,6 +165,11 @@ final class ProxyPass {
         request.variables.put("proxy_host", ValueTemplate.literal(url.host()));
         request.variables.put("proxy_port", ValueTemplate.literal(url.port()));
         new ProxyHeaders(request, module, route).addRequestHeaders(url.host());
+        if (route.map("rewrite").get("host") instanceof String host
+                && !RouteValues.accepts(Template.Kind.HOST, ValueTemplate.literal(host))) {
+            route.map("rewrite").remove("host");
+            pass.entry().differs(host + " is not a valid Host header, so Headgate sends the client's.");
+        }
     }
 
     private OutputMap forwarding() {
@@ -399,7 +406,7 @@ final class ProxyPass {
             path = target.path();
             query = target.query() == null ? query : target.query().plus(RequestTarget.withMark(query));
         }
-        ValueTemplate bound = request.bindPath(pass, path);
+        ValueTemplate bound = RouteValues.require(pass, Template.Kind.PATH, request.bindPath(pass, path));
         if (bound.parts().size() == 2 && bound.text().startsWith("/") && bound.uses("rest")) {
             route.map("rewrite").put("prefix", bound.text());
             if (bound.text().equals("/") && hasUri && !pass.arg(0).contains("$") && !prefix().endsWith("/")) {
@@ -409,7 +416,8 @@ final class ProxyPass {
             route.map("rewrite").put("path", bound);
         }
         if (!query.equals(SymbolicRequest.QUERY)) {
-            route.map("rewrite").put("query", request.bind(pass, query));
+            route.map("rewrite")
+                    .put("query", RouteValues.require(pass, Template.Kind.QUERY, request.bind(pass, query)));
         }
     }
 
@@ -428,7 +436,9 @@ final class ProxyPass {
             return Optional.empty();
         }
         boolean hasUri = !url.uri().equals(ValueTemplate.EMPTY);
-        return Optional.of(OutputMap.of("from", hasUri ? pass.arg(0) : pass.arg(0) + "/")
+        // The endpoint gets the path encoded, and so repeats it in that form.
+        String from = NOT_IN_URL.matcher(pass.arg(0)).replaceAll(text -> ConditionalRoute.encoded(text.group()));
+        return Optional.of(OutputMap.of("from", hasUri ? from : from + "/")
                 .put("to", hasUri ? ConditionalRoute.encoded(prefix()) : "/"));
     }
 

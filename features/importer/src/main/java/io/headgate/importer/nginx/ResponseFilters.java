@@ -316,7 +316,7 @@ final class ResponseFilters {
             route.put(
                     "compress",
                     compress.put("types", types.contains("*") ? List.of("*") : valid)
-                            .put("min-size", Units.size(minBytes))
+                            .put("min-size", Units.size(Math.min(minBytes, 1L << 30)))
                             .put("vary", scope.isOn("gzip_vary"))
                             .put("levels", levels));
         }

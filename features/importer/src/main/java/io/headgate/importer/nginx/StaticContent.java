@@ -1,5 +1,6 @@
 package io.headgate.importer.nginx;
 
+import io.headgate.configuration.filter.cgi.CgiFilterType;
 import io.headgate.importer.match.KnownText;
 import io.headgate.importer.match.RequestCondition.MethodIn;
 import io.headgate.importer.nginx.syntax.NginxDirective;
@@ -7,6 +8,7 @@ import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.nginx.syntax.NginxValues;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;
+import io.headgate.proxy.template.Template;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -43,10 +45,14 @@ final class StaticContent {
     /** Returns the status or the target for a request whose files are missing. */
     static Object fallback(SymbolicRequest request, NginxDirective tryFiles) {
         String last = tryFiles.arg(Math.max(1, tryFiles.args().size() - 1));
-        if (last.startsWith("=")) {
-            return NginxValues.number(tryFiles, last.substring(1));
-        }
         try {
+            if (last.startsWith("=")) {
+                int status = NginxValues.number(tryFiles, last.substring(1));
+                if (status < 200 || status > 599) {
+                    throw new UntranslatableException(tryFiles, "Headgate responds with statuses from 200 to 599.");
+                }
+                return status;
+            }
             return new LocationTranslator(request).target(tryFiles, last);
         } catch (UntranslatableException e) {
             e.report();
@@ -110,7 +116,7 @@ final class StaticContent {
                 throw new UntranslatableException(tryFiles, "Before forwarding, test only $uri and $uri/.");
             }
             DocumentRoot.RootedPath file = root.split(root.tried(tryFiles, name));
-            files.put("root", file.root()).add("try", withSlash(request.bindPath(tryFiles, file.path())));
+            files.put("root", file.root()).add("try", filePath(tryFiles, request.bindPath(tryFiles, file.path())));
         }
         return files.put("fallback", fallback(request, tryFiles));
     }
@@ -125,9 +131,9 @@ final class StaticContent {
             ValueTemplate path = request.bindPath(isOnlyUri ? root.directive() : tryFiles, file.path());
             files.put("root", file.root());
             if (!isOnlyUri) {
-                files.add("try", withSlash(path));
+                files.add("try", filePath(tryFiles, path));
             } else if (!path.equals(SymbolicRequest.PATH)) {
-                files.put("path", withSlash(path));
+                files.put("path", filePath(root.directive(), path));
                 typeByRequestedName(files, path);
             }
         }
@@ -163,6 +169,10 @@ final class StaticContent {
                                 : List.of("", extension).contains(FileTypes.extension(name)));
     }
 
+    private static ValueTemplate filePath(NginxDirective directive, ValueTemplate path) {
+        return RouteValues.require(directive, Template.Kind.PATH, withSlash(path));
+    }
+
     /** Puts a slash before a path that may lack one. Headgate takes repeated slashes in a file name as one. */
     private static ValueTemplate withSlash(ValueTemplate path) {
         if (path.toString().equals("/${rest}")) {
@@ -189,6 +199,8 @@ final class StaticContent {
                         index.entry()
                                 .differs("Headgate tries " + name + " last, and responds with 404 if it is missing.");
                     }
+                } else if (!CgiFilterType.INDEX.accepts(name)) {
+                    index.entry().unsupported("Each index must be a file name.");
                 } else if (!names.contains(name)) {
                     names.add(name);
                 }
@@ -228,7 +240,7 @@ final class StaticContent {
     /** Returns the character set that nginx adds to text types. */
     static Optional<String> charset(SymbolicRequest request) {
         NginxDirective charset = request.scope.use("charset").orElse(null);
-        if (charset != null && charset.arg(0).contains("$")) {
+        if (charset != null && !charset.arg(0).matches("[\\w.:+-]{1,40}")) {
             charset.entry().unsupported("Name a fixed character set.");
             return Optional.empty();
         }

@@ -1,5 +1,6 @@
 package io.headgate.importer.nginx;
 
+import io.headgate.configuration.yaml.TextRule;
 import io.headgate.importer.match.RequestCondition;
 import io.headgate.importer.match.RequestCondition.FieldIs;
 import io.headgate.importer.match.RequestCondition.KeyIs;
@@ -38,6 +39,9 @@ final class TextConditions {
             SymbolicRequest request, NginxDirective directive, ValueTemplate subject, String value, boolean isRegex) {
         requireTestable(request, directive, subject);
         String name = variable(subject);
+        if (!isRegex && name.matches("authority|(header|query)\\..*")) {
+            RouteValues.require(directive, TextRule.FIELD_VALUE, value);
+        }
         if (name.equals("authority")) {
             return new FieldIs("headers", "host", value, isRegex);
         } else if (name.startsWith("header.")) {

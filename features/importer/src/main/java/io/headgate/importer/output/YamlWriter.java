@@ -40,6 +40,8 @@ public final class YamlWriter {
             Pattern.compile("[A-Za-z/_][A-Za-z0-9/_.+*-]*|[0-9]+(?:ms|[smhd%]|[KM]iB|/[smhd])");
 
     /** Words that YAML 1.1 or 1.2 reads as a boolean or null. */
+    private static final int MAX_IMPLICIT_KEY = 1_024;
+
     private static final Pattern KEYWORD = Pattern.compile("(?i)true|false|null|yes|no|on|off|y|n");
 
     /** @param isOpen whether a comment at its end would be read as that of the mapping that is being written */
@@ -144,7 +146,12 @@ public final class YamlWriter {
         Object previous = "";
         if (value instanceof OutputMap map) {
             for (Map.Entry<String, Object> entry : map.entries().entrySet()) {
-                node(lead + scalar(entry.getKey()) + ":", inner, entry.getValue(), previous, /* isInLongList= */ false);
+                String key = lead + key(entry.getKey());
+                if (key.startsWith("? ", lead.length())) {
+                    lines.add(new Line(key, /* isOpen= */ false));
+                    key = inner;
+                }
+                node(key + ":", inner, entry.getValue(), previous, /* isInLongList= */ false);
                 previous = entry.getValue();
                 lead = inner;
             }
@@ -273,7 +280,13 @@ public final class YamlWriter {
     }
 
     private static Stream<String> flowEntries(OutputMap map) {
-        return map.entries().entrySet().stream().map(entry -> scalar(entry.getKey()) + ": " + flow(entry.getValue()));
+        return map.entries().entrySet().stream().map(entry -> key(entry.getKey()) + ": " + flow(entry.getValue()));
+    }
+
+    /** YAML requires a question mark before a long key. */
+    private static String key(String text) {
+        String key = scalar(text);
+        return key.length() < MAX_IMPLICIT_KEY ? key : "? " + key;
     }
 
     static String flow(Object value) {

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the client's address behind a proxy, health checks, and rarer forms of common directives. */
 final class NginxDeploymentTest {
@@ -170,12 +171,82 @@ final class NginxDeploymentTest {
                         """.formatted(PASS, PASS))).contains("${auth.user}", "remove: [x-user]");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "https://$host$request_uri, status: 302 port: 443",
+        "=301 https://$host:$server_port$request_uri, status: 301 port: 8443",
+        "301 =307 https://$http_host$request_uri, status: 307 port: 8443",
+        "https://${server_name}:444$request_uri, status: 302 port: 444"
+    })
+    void clearTextOnATlsPortIsRedirected(String page, String expected) throws IOException {
+        assertThat(output("server { listen 8443 ssl; root /srv; error_page 497 " + page + "; }"))
+                .contains("redirect-to-https: " + expected);
+    }
+
     @Test
-    void aPageForClearTextOnATlsPortIsReported() throws IOException {
-        assertThat(reported(
-                        "server { listen 443 ssl; error_page 497 https://$host$request_uri; return 404; }",
-                        Verdict.UNSUPPORTED))
-                .containsExactly("error_page 497 https://$host$request_uri");
+    void anyOtherPageForClearTextOnATlsPortIsReported() throws IOException {
+        assertThat(reported("server { listen 443 ssl; error_page 497 /tls.html; return 404; }", Verdict.UNSUPPORTED))
+                .containsExactly("error_page 497 /tls.html");
+    }
+
+    @Test
+    void theCaptureOfADefaultServersNameIsEmptyOnlyForOtherNames() throws IOException {
+        String source = """
+                server { server_name "~^www\\.(?<domain>.*example\\.org)$"; return 301 https://$domain$request_uri; }
+                """;
+
+        assertThat(output(source)).containsSubsequence("https://${map.domain}${uri}", "status: 400");
+        assertThat(reported(source, Verdict.DIFFERS)).contains("return 301 https://$domain$request_uri");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "deny 192.0.2.1;, true",
+        "location /a { deny 192.0.2.0/24; allow all; }, true",
+        "deny 192.0.2.1; allow 192.0.2.0/24; deny all;, false",
+        "listen [::]:80; deny 192.0.2.1;, false"
+    })
+    void aDenyListThatIpv6ClientsWouldPassIsReported(String directives, boolean isReported) throws IOException {
+        List<String> differences = reported("server { listen 80; " + directives + " }", Verdict.DIFFERS);
+
+        assertThat(differences.contains("listen 80")).isEqualTo(isReported);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            fastcgi_index /index.php; include fastcgi.conf; fastcgi_pass 10.0.0.1:9; | index: index.php
+            return 302 https://a_b/;                                                 | location: https://a_b/
+            return 301 /a/../b;                                                      | location: /a/../b
+            proxy_pass http://10.0.0.1/é;                                            | from: http://10.0.0.1/%C3%A9
+            location /a/../b { return 410; } return 204;                             | status: 204
+            """)
+    void oddValuesAreTranslated(String directives, String expected) throws IOException {
+        assertThat(output("location /a/ { " + directives + " }")).contains(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "rewrite ^ /a/../b last",
+                "error_page 404 =204 /a",
+                "proxy_set_header Host a:b",
+                "proxy_set_header X-A $http_",
+                "proxy_cookie_domain * a",
+                "proxy_redirect /é /",
+                "return 301 https://$arg_a/",
+                "charset a/b"
+            })
+    void aValueThatHeadgateRejectsIsReported(String directive) throws IOException {
+        assertThat(reported("location / { " + directive + "; " + PASS + " }", Verdict.UNSUPPORTED))
+                .containsExactly(directive);
+    }
+
+    @Test
+    void aMapMayHaveALongKey() throws IOException {
+        String key = "k".repeat(2_000);
+
+        assertThat(output("map $http_a $m { " + key + " 1; } server { return 200 $m; }"))
+                .contains("? " + key + " : ");
     }
 
     @ParameterizedTest

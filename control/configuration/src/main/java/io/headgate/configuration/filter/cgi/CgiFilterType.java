@@ -36,9 +36,9 @@ public final class CgiFilterType implements RouteFilterType<CgiConfig> {
             new TextRule(Pattern.compile("/[ -~]*"), 4_096, "an absolute path in ASCII, as the endpoint sees it");
     private static final TextRule EXTENSION =
             new TextRule(Pattern.compile("(\\.[A-Za-z0-9_-]+)+"), 32, "an extension with its dot, such as .php");
-    private static final TextRule INDEX =
+    public static final TextRule INDEX =
             new TextRule(Pattern.compile("(?!\\.\\.?$)[^/\\\\\\p{Cntrl}]+"), 255, "a file name such as index.php");
-    private static final TextRule NAME = new TextRule(
+    public static final TextRule NAME = new TextRule(
             Pattern.compile("[A-Za-z_][A-Za-z0-9_.-]*"), 128, "up to 128 letters, digits, '_', '.' and '-'");
     private static final TextRule VALUE =
             new TextRule(Pattern.compile("[^\\x00]*"), 8_192, "text of at most 8192 characters");

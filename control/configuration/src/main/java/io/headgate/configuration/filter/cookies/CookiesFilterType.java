@@ -27,9 +27,9 @@ public final class CookiesFilterType implements RouteFilterType<CookieRules> {
     private static final String SECURE = "Secure";
     private static final String SAME_SITE = "SameSite";
 
-    private static final TextRule PATH = new TextRule(
+    public static final TextRule PATH = new TextRule(
             Pattern.compile("/[!-~&&[^;]]*"), 1_024, "a path that begins with '/', without spaces or semicolons");
-    private static final TextRule DOMAIN =
+    public static final TextRule DOMAIN =
             new TextRule(Pattern.compile("\\.?[A-Za-z0-9_-][A-Za-z0-9_.-]*"), 254, "a DNS name such as example.com");
 
     @Override
