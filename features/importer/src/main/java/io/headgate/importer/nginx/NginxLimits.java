@@ -171,7 +171,7 @@ final class NginxLimits {
         if (variable.endsWith("remote_addr") && request.server.translation.realIp.isLookedUp(request.scope)) {
             return false;
         }
-        return variable.startsWith("$arg_")
+        return variable.matches("\\$arg_\\w{1,128}")
                 || key(variable).isPresent()
                 || (variable.equals("$remote_user") && request.identity.containsKey(PathCaptures.unknown(variable)));
     }
