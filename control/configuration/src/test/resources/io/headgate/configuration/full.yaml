@@ -117,6 +117,7 @@ listeners:
       client-auth: { ca: clients.pem, crl: clients.crl, mode: optional, verify-depth: 2 }
     http2: true
     header-underscores: drop
+    forwarded-host: ignore
     trusted-proxies: ["10.0.0.0/8", "fd00::/8"]
     timeouts: { head: 10s, idle: 60s, body: 30s }
     limits: { connections: 10000, head: 32KiB, headers: 100, request-line: 8KiB, streams: 128 }

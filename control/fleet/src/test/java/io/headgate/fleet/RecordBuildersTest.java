@@ -45,6 +45,7 @@ final class RecordBuildersTest {
             redirect-to-https: 301
             http2: false
             header-underscores: drop
+            forwarded-host: ignore
             trusted-proxies: [127.0.0.0/8]
             proxy-protocol: true
             timeouts: { idle: 7s }

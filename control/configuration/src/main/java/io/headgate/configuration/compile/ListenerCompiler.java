@@ -83,7 +83,8 @@ final class ListenerCompiler {
                 hosts,
                 config.externalPort(),
                 passthrough(config),
-                config.dropsUnderscores());
+                config.dropsUnderscores(),
+                config.ignoresForwardedHost());
     }
 
     private @Nullable TcpListener passthrough(ListenerConfig.Http config) {

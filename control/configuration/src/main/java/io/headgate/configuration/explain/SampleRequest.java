@@ -51,7 +51,7 @@ record SampleRequest(
         if (listener.dropsUnderscores()) {
             head = UnusualHeaderNames.dropFrom(head);
         }
-        var origin = new RequestOrigin(client, listener.tls() != null, listener.trusted(), listener.externalPort());
+        var origin = listener.origin(client, /* isSecure= */ listener.tls() != null);
         origin.read(head);
         return new SampleRequest(head, origin, new InetSocketAddress(client, 0), listener.bind());
     }

@@ -120,6 +120,7 @@ public sealed interface ListenerConfig {
      * @param trustedProxies peers whose {@code Forwarded} and {@code X-Forwarded-*} headers are trusted
      * @param proxyProtocol whether trusted peers begin with a PROXY header, which names the client
      * @param dropsUnderscores whether only request headers whose names are letters, digits and hyphens are kept
+     * @param ignoresForwardedHost whether the host that a trusted proxy reports is only passed on, and not used
      * @param externalPort the port that clients connect to, if something translates it to that of {@code bind}; else
      *     0. Redirects to HTTPS and {@code ${port}} use it, and endpoints get it in {@code X-Forwarded-Port}. Has no
      *     YAML key.
@@ -132,6 +133,7 @@ public sealed interface ListenerConfig {
             Transport transport,
             boolean http2,
             boolean dropsUnderscores,
+            boolean ignoresForwardedHost,
             List<CidrBlock> trustedProxies,
             boolean proxyProtocol,
             Timeouts timeouts,
@@ -161,6 +163,7 @@ public sealed interface ListenerConfig {
                     .socketFile(socketFile)
                     .http2(http2)
                     .dropsUnderscores(dropsUnderscores)
+                    .ignoresForwardedHost(ignoresForwardedHost)
                     .trustedProxies(trustedProxies)
                     .proxyProtocol(proxyProtocol)
                     .timeouts(timeouts)
@@ -238,6 +241,7 @@ public sealed interface ListenerConfig {
             private Transport transport;
             private boolean http2 = DEFAULT_HTTP2;
             private boolean dropsUnderscores;
+            private boolean ignoresForwardedHost;
             private List<CidrBlock> trustedProxies = List.of();
             private boolean proxyProtocol;
             private Timeouts timeouts = Timeouts.DEFAULT;
@@ -268,6 +272,11 @@ public sealed interface ListenerConfig {
 
             public Builder http2(boolean http2) {
                 this.http2 = http2;
+                return this;
+            }
+
+            public Builder ignoresForwardedHost(boolean ignoresForwardedHost) {
+                this.ignoresForwardedHost = ignoresForwardedHost;
                 return this;
             }
 
@@ -310,6 +319,7 @@ public sealed interface ListenerConfig {
                         transport,
                         http2,
                         dropsUnderscores,
+                        ignoresForwardedHost,
                         trustedProxies,
                         proxyProtocol,
                         timeouts,

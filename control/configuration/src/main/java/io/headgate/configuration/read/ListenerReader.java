@@ -166,6 +166,8 @@ public final class ListenerReader {
         var underscores =
                 section.read("header-underscores", "keep", value -> value.oneOf(List.of("keep", "drop"), word -> word));
         var trustedProxies = trustedProxies(section, socket);
+        var forwardedHost =
+                section.read("forwarded-host", "use", value -> value.oneOf(List.of("use", "ignore"), word -> word));
         var proxyProtocol = proxyProtocol(section);
         var timeouts = section.object("timeouts", ListenerReader::timeouts);
         var limits = section.object("limits", ListenerReader::limits);
@@ -176,6 +178,7 @@ public final class ListenerReader {
                 .socketFile(socket)
                 .http2(http2)
                 .dropsUnderscores(underscores.equals("drop"))
+                .ignoresForwardedHost(forwardedHost.equals("ignore"))
                 .trustedProxies(trustedProxies)
                 .proxyProtocol(proxyProtocol && !trustedProxies.isEmpty())
                 .timeouts(timeouts)
@@ -386,8 +389,14 @@ public final class ListenerReader {
         if (protocol == Protocol.UDP) {
             onlyWith(section, protocol, "https, tcp or rate-limit", "certificates", "tls");
         }
-        onlyWith(section, protocol, "http or https", "redirect-to-https");
-        onlyWith(section, protocol, "http or https", "http2", "header-underscores");
+        onlyWith(
+                section,
+                protocol,
+                "http or https",
+                "redirect-to-https",
+                "http2",
+                "header-underscores",
+                "forwarded-host");
         onlyWith(section, protocol, "rate-limit", "domains", "client-ca");
     }
 

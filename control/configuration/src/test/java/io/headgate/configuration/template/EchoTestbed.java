@@ -47,6 +47,7 @@ public final class EchoTestbed implements AutoCloseable {
     private final int securePort = FreePorts.next();
     private final StubBackend app;
     private long revision;
+    private String plainKeys = "";
 
     public EchoTestbed() throws IOException {
         app = StubBackend.start(EchoTestbed::echo);
@@ -71,17 +72,22 @@ public final class EchoTestbed implements AutoCloseable {
     public Configuration serve(String hosts, String topLevel) throws Exception {
         String text = """
                 listeners:
-                  plain: { bind: "127.0.0.1:%d" }
+                  plain: { bind: "127.0.0.1:%d", %s }
                   secure: { bind: "127.0.0.1:%d", protocol: https, certificates: [{ cert: shop-with-key.pem }] }
                 pools:
                   app: { ejection: off, endpoints: ["127.0.0.1:%d"] }
                 hosts:
-                """.formatted(plainPort, securePort, app.port());
+                """.formatted(plainPort, plainKeys, securePort, app.port());
         Configuration configuration =
                 TestConfigurations.valid(text + hosts.indent(2) + topLevel).configuration();
         var compiler = new SnapshotCompiler("", PersistenceSecretSource.lasting(new byte[32]));
         proxy.swap(compiler.compile(configuration, ++revision));
         return configuration;
+    }
+
+    /** Gives the listener {@code plain} further keys from the next {@link #serve} on. */
+    void configurePlain(String keys) {
+        plainKeys = keys;
     }
 
     public int securePort() {

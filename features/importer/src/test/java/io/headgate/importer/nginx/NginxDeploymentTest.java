@@ -47,6 +47,14 @@ final class NginxDeploymentTest {
     }
 
     @Test
+    void aTrustedProxyDoesNotChooseTheHostOfARedirect() throws IOException {
+        String redirect = "return 301 https://$host$request_uri; }";
+
+        assertThat(output("server { " + BEHIND_CDN + redirect)).contains("forwarded-host: ignore");
+        assertThat(output("server { " + redirect)).doesNotContain("forwarded-host");
+    }
+
+    @Test
     void anAddressFromAnotherHeaderReachesLimitsLogsAndScripts() throws IOException {
         String output = output(BEHIND_CDN + """
                 limit_req_zone $binary_remote_addr zone=each:1m rate=1r/s;

@@ -47,6 +47,7 @@ public final class RequestOrigin implements MatchContext {
     private final byte[] peerAddress;
     private final byte[] peerText;
     private final int externalPort;
+    private final boolean ignoresHost;
 
     // State of the current request.
     private HeaderStyle headerStyle = HeaderStyle.NONE;
@@ -63,11 +64,12 @@ public final class RequestOrigin implements MatchContext {
 
     /** Creates the origin for a connection from {@code peer}, which uses TLS if {@code secure} is set. */
     public RequestOrigin(InetAddress peer, boolean secure, CidrSet trusted) {
-        this(peer, secure, trusted, /* externalPort= */ 0);
+        this(peer, secure, trusted, /* externalPort= */ 0, /* ignoresHost= */ false);
     }
 
-    /** As above, for a listener that has an {@link #externalPort}. */
-    public RequestOrigin(InetAddress peer, boolean secure, CidrSet trusted, int externalPort) {
+    /** As above, for a listener that has an {@link #externalPort}, or ignores the {@link #host} of proxies. */
+    public RequestOrigin(InetAddress peer, boolean secure, CidrSet trusted, int externalPort, boolean ignoresHost) {
+        this.ignoresHost = ignoresHost;
         this.externalPort = externalPort;
         this.trusted = trusted;
         peerTrusted = trusted.contains(peer);
@@ -175,7 +177,8 @@ public final class RequestOrigin implements MatchContext {
 
     /** Accepts a host with an optional port. Ignores a value with other characters, which could alter a URL. */
     private void readHost(long range) {
-        if (range == ForwardedHeaderParser.NONE
+        if (ignoresHost
+                || range == ForwardedHeaderParser.NONE
                 || ForwardedHeaderParser.from(range) == ForwardedHeaderParser.to(range)) {
             return;
         }

@@ -3,9 +3,11 @@ package io.headgate.proxy.route;
 import io.headgate.http.HeadLimits;
 import io.headgate.http.HostTable;
 import io.headgate.proxy.message.CidrSet;
+import io.headgate.proxy.message.RequestOrigin;
 import io.headgate.proxy.tls.HostTls;
 import io.headgate.proxy.tls.ServerNameTable;
 import io.headgate.proxy.tls.ServerTls;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -28,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param externalPort the port that clients connect to, if it is translated to that of {@code bind}; else 0
  * @param passthrough relays the connections for the SNI names that {@code tls} passes through; null if there are none
  * @param dropsUnderscores whether only request headers whose names are letters, digits and hyphens are kept
+ * @param ignoresForwardedHost whether the host that a trusted proxy reports is only passed on, and not used
  */
 public record HttpListener(
         String name,
@@ -44,7 +47,8 @@ public record HttpListener(
         HostTable<VirtualHost> hosts,
         int externalPort,
         @Nullable TcpListener passthrough,
-        boolean dropsUnderscores)
+        boolean dropsUnderscores,
+        boolean ignoresForwardedHost)
         implements Listener {
 
     public HttpListener {
@@ -87,7 +91,13 @@ public record HttpListener(
                 hosts,
                 /* externalPort= */ 0,
                 /* passthrough= */ null,
-                /* dropsUnderscores= */ false);
+                /* dropsUnderscores= */ false,
+                /* ignoresForwardedHost= */ false);
+    }
+
+    /** Returns the origin for the requests of one connection. */
+    public RequestOrigin origin(InetAddress peer, boolean isSecure) {
+        return new RequestOrigin(peer, isSecure, trusted, externalPort, ignoresForwardedHost);
     }
 
     /** Returns the settings for individual SNI names. */

@@ -58,8 +58,7 @@ public final class DownstreamConnection implements LoggedConnection {
         this.path = path;
         this.listener = listener;
         this.tls = tls;
-        client = new RequestOrigin(
-                peer.getAddress(), tls != null, listener.listener().trusted(), externalPort);
+        client = listener.listener().origin(peer.getAddress(), /* isSecure= */ tls != null);
     }
 
     /** Returns the origin of the most recently read request, or the peer before the first request. */

@@ -293,7 +293,8 @@ public final class SnapshotBuilder {
                 HostTable.of(Map.of("*", host)),
                 /* externalPort= */ 0,
                 /* passthrough= */ null,
-                dropsUnderscores);
+                dropsUnderscores,
+                /* ignoresForwardedHost= */ false);
         return new ProxySnapshot(/* revision= */ 1, List.of(listener), List.of(pool));
     }
 
