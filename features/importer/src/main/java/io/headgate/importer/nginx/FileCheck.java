@@ -6,9 +6,13 @@ import io.headgate.importer.output.ValueTemplate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** A test such as {@code -f $request_filename}. No condition of a route makes it, so it takes a route of its own. */
 record FileCheck(Kind kind, DocumentRoot.RootedPath file) {
+    private static final Pattern REQUESTED_FILE =
+            Pattern.compile("\\$\\{?(request_filename|(document_)?uri|fastcgi_script_name)\\b");
+
     enum Kind {
         FILE,
         DIRECTORY,
@@ -51,6 +55,12 @@ record FileCheck(Kind kind, DocumentRoot.RootedPath file) {
 
     /** Returns the value of {@code files}, without the targets for the two results. */
     OutputMap files(SymbolicRequest request, NginxDirective test) {
+        // Links out of the root count as missing, so a test for a marker file may fail open.
+        if (test.args().stream().noneMatch(REQUESTED_FILE.asPredicate())) {
+            test.entry()
+                    .differs("The file counts as missing if a symbolic link leads out of " + file.root()
+                            + ". For such a link, list its target's directory in files.symlinks.");
+        }
         ValueTemplate path = request.bindPath(test, file.path());
         if (!path.toString().matches("(?s)(/|\\$\\{path}).*")) {
             path = ValueTemplate.literal("/").plus(path);

@@ -6,10 +6,12 @@ import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxParser;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.output.OutputConfig;
+import io.headgate.importer.source.Finding;
 import io.headgate.importer.source.Ledger;
 import io.headgate.importer.source.SourceException;
 import io.headgate.importer.source.SourceFiles;
 import io.headgate.importer.source.SourceLine;
+import io.headgate.importer.source.Verdict;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,9 +45,31 @@ public final class NginxImporter implements Importer {
                 .noneMatch(directive -> List.of("server", "location").contains(directive.name()))) {
             throw new SourceException(withoutServers(file, parser.missingIncludes()));
         }
+        if (output.document().map("listeners").entries().isEmpty()) {
+            requireListen(main, ledger);
+        }
         ConnectionCapacity.raise(main, output);
         DirectiveCatalog.settle(main);
         return output;
+    }
+
+    /** Rejects a configuration in which every {@code listen} is unsupported. */
+    private static void requireListen(NginxDirective main, Ledger ledger) {
+        List<Finding> listens = ledger.findings().stream()
+                .filter(finding -> finding.directive().startsWith("listen "))
+                .filter(finding -> finding.verdict() == Verdict.UNSUPPORTED
+                        && !finding.message().equals(Ledger.OVERLOOKED))
+                .toList();
+        if (!listens.isEmpty()
+                && main.descendants()
+                        .filter(directive -> directive.name().equals("listen"))
+                        .allMatch(listen -> listen.entry().isUntranslated())) {
+            Finding first = listens.getFirst();
+            throw new SourceException(
+                    first.at(),
+                    first.directive() + ": " + first.message() + " No other listen can be translated either."
+                            + " Add one for a TCP port and import again.");
+        }
     }
 
     private static String withoutServers(Path file, List<NginxDirective> missing) {

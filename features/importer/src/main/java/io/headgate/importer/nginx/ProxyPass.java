@@ -29,6 +29,7 @@ final class ProxyPass {
     private static final Pattern NOT_IN_URL = Pattern.compile("[^!-~]+");
     private static final Duration TUNNEL_TIMEOUT = Duration.ofHours(1);
     private static final long MAX_AUTH_SECONDS = 300;
+    private static final long MAX_BUFFERED_BYTES = 1L << 30;
     private static final int MAX_RETRIES = 5;
 
     /** Each value of a variable in the destination takes a route and a pool. */
@@ -449,11 +450,28 @@ final class ProxyPass {
         }
         boolean requests = scope.value(module + "_request_buffering", "on").equalsIgnoreCase("on");
         boolean responses = scope.value(module + "_buffering", "on").equalsIgnoreCase("on");
+        if (requests || !module.equals("proxy")) {
+            reportBufferLimit();
+        }
         if (requests && responses) {
             route.put("buffer", true);
         } else if (requests || responses) {
             route.put("buffer", OutputMap.of(requests ? "request" : "response", true));
         }
+    }
+
+    private void reportBufferLimit() {
+        String advice = module.equals("proxy") ? " To stream it, remove buffer.request from the route." : "";
+        Objects.requireNonNullElse(request.bodyLimitScope, scope)
+                .find("client_max_body_size")
+                .ifPresent(limit -> {
+                    long bytes = NginxValues.bytes(limit, limit.arg(0));
+                    if (bytes == 0 || bytes > MAX_BUFFERED_BYTES) {
+                        limit.entry()
+                                .differs("A body without Content-Length is buffered, and gets 413 beyond 1 GiB."
+                                        + advice);
+                    }
+                });
     }
 
     private void timeouts() {

@@ -36,9 +36,17 @@ final class RealIp {
     private static final String HEADER = "real_ip_header";
     private static final String PROXY_PROTOCOL = "proxy_protocol";
 
-    /** Matches the flag of a trusted peer, and a header whose last value is an address with an optional port. */
+    private static final String OCTET = "(?:25[0-5]|(?:2[0-4]|1\\d|[1-9])?\\d)";
+    private static final String IPV4 = OCTET + "(?:\\." + OCTET + "){3}";
+    private static final String IPV6 = "(?:H:){7}H|(?:H(?::H){0,6})?::(?:H(?::H){0,6})?".replace("H", "[\\da-f]{1,4}");
+
+    /**
+     * Matches the flag of a trusted peer, and a header whose last value is an address with an optional port. nginx
+     * reads only the first line of most headers, but a variable joins the lines, and a client may control all values
+     * except the last.
+     */
     private static final String LAST_ADDRESS =
-            "^1 (?:.*[ ,])?\\[?(\\d+(?:\\.\\d+){3}|[\\da-f]*:[\\da-f]*:[\\da-f:.]*)\\]?(?::\\d+)?[ ,]*$";
+            "^1 (?:.*[ ,])?\\[?(?:::ffff:)?(" + IPV4 + "|" + IPV6 + ")\\]?(?::\\d+)?[ ,]*$";
 
     private static final List<String> PRIVATE_NETWORKS =
             List.of("127.0.0.0/8", "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "::1/128", "fc00::/7");
@@ -172,6 +180,9 @@ final class RealIp {
                 .ifPresent(directive -> directive
                         .entry()
                         .differs("A map takes the client's address from the last value of " + header(scope)
+                                + (header(scope).equals("x-forwarded-for")
+                                        ? ""
+                                        : ", where nginx reads the first of several lines")
                                 + ". Load balancing by address still uses trusted-proxies and X-Forwarded-For."));
     }
 

@@ -112,6 +112,38 @@ final class NginxIncludesTest {
                 .isEqualTo(isAccepted);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            http { server { include /nowhere/acl.d/*.conf; PASS } }                      | true
+            http { server { include /nowhere/conf.d/*.conf; PASS } }                     | true
+            http { include /nowhere/acl.d/*.conf; server { PASS } }                      | true
+            include /nowhere/acl.d/*.conf; server { PASS }                               | true
+            http { server { location / { include nested.conf; proxy_pass http://a; } } } | true
+            geo $b { include /nowhere/bans/*; } server { if ($b) { return 403; } PASS }  | true
+            stream { server { listen 81; include /nowhere/acl/*; proxy_pass a:1; } }     | true
+            http { include /nowhere/sites-enabled/*; server { PASS } }                   | false
+            http { include /nowhere/conf.d/*.conf; server { PASS } }                     | false
+            include /nowhere/main.d/*.conf; http { server { PASS } }                     | false
+            """)
+    void aMissingDirectoryIsDeniedWhereItCouldHoldARestriction(String text, boolean isDenied) throws IOException {
+        write("nested.conf", "include /nowhere/acl.d/*.conf;");
+
+        ImportResult result = imported("nginx.conf", text.replace("PASS", "location / { proxy_pass http://a; }"));
+
+        assertThat(result.count(Verdict.DENIED) > 0).as(result.yaml()).isEqualTo(isDenied);
+        assertThat(result.isSuccess()).isEqualTo(!isDenied);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/nowhere/conf/sites/a.conf, true", "/etc/nginx/sites/a.conf, true", "sites/a.conf, false"})
+    void aBareNameIsNotTakenFromTheCopyOfAnotherDirectory(String site, boolean isDenied) throws IOException {
+        write("access.conf", "allow all;");
+        write("sites/a.conf", "server { include /nowhere/app/access.conf; location / { proxy_pass http://a; } }");
+
+        assertThat(messages(imported("nginx.conf", "http { include " + site + "; }"), Verdict.DENIED))
+                .hasSize(isDenied ? 1 : 0);
+    }
+
     @Test
     void theFilesOfPackagesNeedNotBeCopied() throws IOException {
         ImportResult result = imported("nginx.conf", """

@@ -1,14 +1,20 @@
 package io.headgate.importer.nginx;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.headgate.importer.ImportResult;
 import io.headgate.importer.source.Finding;
+import io.headgate.importer.source.SourceException;
 import io.headgate.importer.source.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +65,77 @@ final class NginxOperationTest {
                         location /a/ { grpc_pass 10.0.0.1:9000; }
                         location /b/ { proxy_pass http://10.0.0.2; proxy_buffering off; proxy_request_buffering off; }
                         """)).doesNotContain(" buffer:");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            client_max_body_size 0;                              | client_max_body_size 0
+            client_max_body_size 1025m;                          | client_max_body_size 1025m
+            client_max_body_size 1g;                             |
+            client_max_body_size 0; proxy_request_buffering off; |
+            client_body_temp_path /data/body 1 2;                | client_body_temp_path /data/body 1 2
+            proxy_temp_path /tmpdisk;                            | proxy_temp_path /tmpdisk
+            proxy_temp_path /tmp/proxy;                          |
+            uwsgi_temp_path /data/uwsgi;                         |
+            """)
+    void theSizeAndPlaceOfBufferedBodiesAreReported(String setting, @Nullable String expected) throws IOException {
+        assertThat(reported("location / { " + PASS + setting + " }", Verdict.DIFFERS))
+                .isEqualTo(Stream.ofNullable(expected).toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/srv/flags/down, true", "$document_root/down.html, true", "$request_filename, false"})
+    void aTestForAMarkerFileReportsThatLinksCountAsMissing(String file, boolean isReported) throws IOException {
+        String text = "location / { root /nowhere; if (-f " + file + ") { return 503; } " + PASS + " }";
+
+        assertThat(imported(text).yaml().contains("files.symlinks")).isEqualTo(isReported);
+    }
+
+    @Test
+    void aFormatReportsAllItsDifferences() throws IOException {
+        ImportResult result = imported("""
+                log_format own escape=none '$who $arg_id';
+                server { access_log /logs/a.log own; location / { set $who a; return 204; } }
+                """);
+
+        assertThat(result.findings())
+                .filteredOn(finding -> finding.directive().startsWith("log_format"))
+                .extracting(Finding::message)
+                .singleElement()
+                .asString()
+                .contains("$who", "always escapes", "case-sensitive");
+    }
+
+    @Test
+    void aFileWithoutATranslatableListenIsRejected() {
+        assertThatThrownBy(() -> imported("server {\nlisten 443 quic; return 204; }"))
+                .isInstanceOf(SourceException.class)
+                .hasMessageContainingAll("nginx.conf:2: listen 443 quic", "HTTP/3", "Add one for a TCP port");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            6.6.6.255            | 6.6.6.255
+            9.9.9.9, 10.0.0.1:80 | 10.0.0.1
+            ::ffff:6.6.6.6       | 6.6.6.6
+            [2001:db8::1]:80     | 2001:db8::1
+            2001:DB8::1:80       | 2001:DB8::1:80
+            1:2:3:4:5:6:7:8      | 1:2:3:4:5:6:7:8
+            6.6.6.999            |
+            256.6.6.6            |
+            ::ffff:6.6.6.999     |
+            1:2:3                |
+            1::2::3              |
+            """)
+    void onlyAnAddressReplacesThatOfThePeer(String header, @Nullable String expected) throws IOException {
+        Matcher regex = Pattern.compile("regex: '(.*)'")
+                .matcher(imported("server { set_real_ip_from 10.0.0.0/8; return 204; }")
+                        .yaml());
+        assertThat(regex.find()).isTrue();
+
+        Matcher address = Pattern.compile(regex.group(1)).matcher("1 " + header);
+
+        assertThat(address.matches() ? address.group(1) : null).isEqualTo(expected);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.headgate.importer.nginx.catalog;
 
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.source.Ledger;
+import io.headgate.importer.source.SourceFiles;
 import io.headgate.importer.source.Verdict;
 import java.util.List;
 import java.util.Optional;
@@ -132,6 +133,9 @@ public final class DirectiveCatalog {
                     "(proxy|fastcgi|uwsgi)_(no_cache|cache|cache_(?!purge)*)",
                     "(proxy|fastcgi|uwsgi)_cache",
                     "no block turns a cache on"),
+            new Feature("*_temp_path", "*_pass", "no request is forwarded"),
+            new Feature("fastcgi_temp_path", "fastcgi_pass", "no block has a fastcgi_pass"),
+            new Feature("uwsgi_temp_path", "uwsgi_pass", "no block has a uwsgi_pass"),
             new Feature("ssi_*", "ssi", "no block turns ssi on"),
             new Feature("sub_filter_*", "sub_filter", "no block has a sub_filter"),
             new Feature("mp4_*", "mp4", "no block has mp4"),
@@ -216,7 +220,9 @@ public final class DirectiveCatalog {
     /** Returns the advice for a directive that the importer does not know. */
     public static String advice(NginxDirective unknown) {
         String name = unknown.name();
-        if (name.equals("include")) {
+        if (name.equals("include") && SourceFiles.isGlob(unknown.arg(0))) {
+            return "The directory does not exist on this machine. Copy it here, even if it is empty, and import again.";
+        } else if (name.equals("include")) {
             return "The file does not exist on this machine. Copy it here and import again.";
         } else if (name.contains("_by_lua") || name.startsWith("js_")) {
             return "Headgate runs no scripts. Move the logic into the application.";

@@ -48,6 +48,11 @@ final class FixedSettings {
                     "[0-9]{1,4}|([1-5]?[0-9]|6[0-4])k",
                     "The headers of a response may have at most 64 KiB."),
             new FixedSetting(
+                    "(client_body|proxy|fastcgi|uwsgi)_temp_path",
+                    "/tmp([/ ].*)?",
+                    "Buffered bodies go to /tmp, and may take 4 GiB in each direction. Choose another directory with"
+                            + " HEADGATE_OPTS=-Djava.io.tmpdir=DIRECTORY."),
+            new FixedSetting(
                     "proxy_(responses|requests)",
                     NEVER,
                     "A UDP session stays on its endpoint until timeouts.idle, whatever its number of datagrams."),

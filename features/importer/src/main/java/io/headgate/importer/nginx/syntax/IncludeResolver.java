@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -23,6 +24,8 @@ import java.util.stream.Stream;
  */
 final class IncludeResolver {
     private static final Set<String> SITE_DIRECTORIES = Set.of("sites-available", "sites-enabled", "conf.d", "http.d");
+    private static final Pattern SITES =
+            Pattern.compile("(conf|http)\\.d|(site|server|vhost|stream)s?([-_](enabled|available)|(\\.conf)?\\.d)?");
     private static final List<Path> USUAL_PREFIXES = List.of(Path.of("/etc/nginx"), Path.of("/usr/local/nginx/conf"));
 
     private final SourceFiles files;
@@ -36,6 +39,9 @@ final class IncludeResolver {
     private final Map<Path, Path> originals = new HashMap<>();
 
     private boolean hasFoundOwnFile;
+
+    /** Whether an include has shown which directory the copy stands for. */
+    private boolean isOriginalKnown;
 
     IncludeResolver(Path main, SourceFiles files) {
         this.files = files;
@@ -75,9 +81,11 @@ final class IncludeResolver {
                 if (!USUAL_PREFIXES.contains(copy.getKey())) {
                     reportCopy(include, copy.getKey(), copy.getValue());
                 }
+                isOriginalKnown = true;
                 return found;
             }
         }
+        isOriginalKnown |= name.startsWith(absolute(prefix)) && !asWritten.isEmpty();
         return !asWritten.isEmpty()
                         || (SourceFiles.isGlob(pattern) && directory(name).isPresent())
                 ? asWritten
@@ -92,6 +100,10 @@ final class IncludeResolver {
                 // A pattern without its directory would match unrelated files.
                 break;
             }
+            if (isOriginalKnown && end.getNameCount() == 1 && name.getParent() != null) {
+                // The file of that name in the copy belongs to another directory.
+                break;
+            }
             Path original = start == 0 ? Path.of("") : name.subpath(0, start);
             original = name.isAbsolute() ? Path.of("/").resolve(original) : prefix.resolve(original);
             for (Path copy : bases(end.getNameCount() > 1)) {
@@ -102,6 +114,7 @@ final class IncludeResolver {
                                 .equals(name)) {
                     if (name.isAbsolute() && start > 0 && end.getNameCount() > 1) {
                         copies.putIfAbsent(original, copy);
+                        isOriginalKnown = true;
                     }
                     reportCopy(include, original, copy);
                     return found;
@@ -187,6 +200,12 @@ final class IncludeResolver {
 
     private Optional<Path> directory(Path pattern) {
         return places(pattern).filter(Files::isDirectory).findFirst();
+    }
+
+    /** Whether a pattern names a directory that by convention holds servers, such as {@code sites-enabled}. */
+    static boolean namesSites(String pattern) {
+        return SITES.matcher(String.valueOf(Path.of(pattern).resolveSibling("").getFileName()))
+                .matches();
     }
 
     /**

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -27,12 +28,15 @@ public final class NginxParser {
     /** Blocks whose lines are data. They share the block's entry in the ledger. */
     private static final Set<String> TABLES = Set.of("map", "geo", "types", "split_clients", "charset_map");
 
+    private static final String NO_MATCH = "No file on this machine matches the pattern, so nothing is included.";
+
     /**
      * Where a statement is.
      *
+     * @param parent the name of the enclosing block, which may be in an including file; empty at the top level
      * @param shared the entry that its directive shares; null if it gets its own
      */
-    private record Nesting(int includes, int blocks, Ledger.@Nullable Entry shared) {}
+    private record Nesting(int includes, int blocks, String parent, Ledger.@Nullable Entry shared) {}
 
     private final SourceFiles files;
     private final Ledger ledger;
@@ -71,7 +75,15 @@ public final class NginxParser {
      * @throws SourceException if a file cannot be read or has a syntax error
      */
     public List<NginxDirective> parse() {
-        return block(new NginxTokenizer(file.toString(), files.read(file)), null, new Nesting(0, 0, null));
+        List<NginxDirective> top =
+                block(new NginxTokenizer(file.toString(), files.read(file)), null, new Nesting(0, 0, "", null));
+        if (top.stream().anyMatch(directive -> directive.name().matches("http|stream"))) {
+            // Nothing outside these blocks restricts their servers.
+            Predicate<NginxDirective> isPattern = it -> it.name().equals("include") && SourceFiles.isGlob(it.arg(0));
+            top.stream().filter(isPattern).forEach(include -> include.entry().differs(NO_MATCH));
+            top.removeIf(isPattern);
+        }
+        return top;
     }
 
     /** @param opened the statement that opened the block; null for a whole file */
@@ -81,9 +93,7 @@ public final class NginxParser {
         for (; !statement.words().isEmpty(); statement = tokens.next()) {
             NginxDirective directive = directive(tokens, statement, nesting);
             if (directive.name().equals("include")) {
-                boolean isInLocation =
-                        opened != null && opened.words().getFirst().equals("location");
-                directives.addAll(include(directive, statement.at(), nesting, isInLocation));
+                directives.addAll(include(directive, statement.at(), nesting));
             } else {
                 directives.add(directive);
                 rowCount++;
@@ -109,7 +119,8 @@ public final class NginxParser {
             if (nesting.blocks() == MAX_BLOCK_DEPTH) {
                 throw new SourceException(statement.at(), "blocks are nested more than " + MAX_BLOCK_DEPTH + " deep");
             }
-            var inner = new Nesting(nesting.includes(), nesting.blocks() + 1, TABLES.contains(name) ? entry : shared);
+            var inner =
+                    new Nesting(nesting.includes(), nesting.blocks() + 1, name, TABLES.contains(name) ? entry : shared);
             includedRows.clear();
             rowCount = 0;
             isInGeo = name.equals("geo");
@@ -132,7 +143,7 @@ public final class NginxParser {
                 .collect(Collectors.joining(" "));
     }
 
-    private List<NginxDirective> include(NginxDirective include, SourceLine at, Nesting nesting, boolean isInLocation) {
+    private List<NginxDirective> include(NginxDirective include, SourceLine at, Nesting nesting) {
         String pattern = include.arg(0);
         if (include.args().size() > 1) {
             throw include.invalid("too many arguments. Is a semicolon missing?");
@@ -149,7 +160,7 @@ public final class NginxParser {
             List<NginxDirective> included = block(
                     new NginxTokenizer(path.toString(), text),
                     null,
-                    new Nesting(depth, nesting.blocks(), nesting.shared()));
+                    new Nesting(depth, nesting.blocks(), nesting.parent(), nesting.shared()));
             if (nesting.shared() != null) {
                 includedRows.add(new IncludedRows(
                         path.toAbsolutePath().normalize(), pattern, included, isMapFile(text, included), rowCount));
@@ -163,10 +174,10 @@ public final class NginxParser {
         }
         if (found.isEmpty() && SourceFiles.isGlob(pattern)) {
             missing.add(include);
-            if (isInLocation && resolver.mayMatchElsewhere(pattern)) {
+            if (mayRestrict(pattern, nesting.parent()) && resolver.mayMatchElsewhere(pattern)) {
                 return List.of(include);
             }
-            include.entry().differs("No file on this machine matches the pattern, so nothing is included.");
+            include.entry().differs(NO_MATCH);
             return List.of();
         }
         if (found.isEmpty()) {
@@ -176,12 +187,21 @@ public final class NginxParser {
                 return List.of(include);
             }
             directives.addAll(
-                    block(new NginxTokenizer(pattern, stock.get()), null, new Nesting(0, 0, include.entry())));
+                    block(new NginxTokenizer(pattern, stock.get()), null, new Nesting(0, 0, "", include.entry())));
         }
         if (nesting.shared() == null) {
             include.use();
         }
         return directives;
+    }
+
+    /** Whether the files of a pattern could restrict access to the servers that the import has. */
+    private static boolean mayRestrict(String pattern, String parent) {
+        return switch (parent) {
+            case "server", "location", "if", "limit_except", "map", "geo" -> true;
+            case "", "http", "stream" -> !IncludeResolver.namesSites(pattern);
+            default -> false;
+        };
     }
 
     private boolean isMapFile(String text, List<NginxDirective> rows) {
