@@ -36,7 +36,7 @@ final class RealIp {
     private static final String HEADER = "real_ip_header";
     private static final String PROXY_PROTOCOL = "proxy_protocol";
 
-    private static final String OCTET = "(?:25[0-5]|(?:2[0-4]|1\\d|[1-9])?\\d)";
+    private static final String OCTET = "(?:25[0-5]|(?:2[0-4]|[01]?\\d)?\\d)";
     private static final String IPV4 = OCTET + "(?:\\." + OCTET + "){3}";
     private static final String IPV6 = "(?:H:){7}H|(?:H(?::H){0,6})?::(?:H(?::H){0,6})?".replace("H", "[\\da-f]{1,4}");
 

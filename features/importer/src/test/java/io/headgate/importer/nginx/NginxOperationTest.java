@@ -116,6 +116,7 @@ final class NginxOperationTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             6.6.6.255            | 6.6.6.255
+            006.6.6.6            | 006.6.6.6
             9.9.9.9, 10.0.0.1:80 | 10.0.0.1
             ::ffff:6.6.6.6       | 6.6.6.6
             [2001:db8::1]:80     | 2001:db8::1
