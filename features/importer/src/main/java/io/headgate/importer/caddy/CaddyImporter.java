@@ -29,10 +29,12 @@ public final class CaddyImporter implements Importer {
 
     @Override
     public OutputConfig translate(Path file, SourceFiles files, Ledger ledger) {
-        List<CaddyDirective> blocks = new CaddyParser(files, ledger, environment).parse(file);
+        var parser = new CaddyParser(files, ledger, environment);
+        List<CaddyDirective> blocks = parser.parse(file);
         var output = new OutputConfig();
         var options = new GlobalOptions();
-        var context = new SiteContext(file, options.order(), options.logs(), files.unsetVariables(), output);
+        var context = new SiteContext(
+                file, options.order(), options.logs(), files.unsetVariables(), parser.weakened(), output);
         List<CaddyDirective> siteBlocks = new ArrayList<>();
         for (CaddyDirective block : blocks) {
             if (block.name().startsWith("&(")) {

@@ -65,7 +65,16 @@ final class TrustedProxies {
     /** Adds the networks of a module, and returns whether all are known. */
     private static boolean collect(CaddyDirective module, Set<String> networks) {
         switch (module.name()) {
-            case "static" -> networks.addAll(CaddyValues.networks(module, module.args()));
+            case "static" -> {
+                List<String> known = module.args().stream()
+                        .filter(arg -> !arg.contains("{env."))
+                        .toList();
+                networks.addAll(CaddyValues.networks(module, known));
+                if (!known.equals(module.args())) {
+                    module.unsupported("An environment variable in it is not set. Set it and import again.");
+                    return false;
+                }
+            }
             case "cloudflare" -> {
                 networks.addAll(CLOUDFLARE);
                 module.entry()

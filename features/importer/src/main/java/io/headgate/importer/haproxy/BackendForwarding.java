@@ -104,6 +104,8 @@ final class BackendForwarding {
             HeaderActions.headerName(line.word(1), line)
                     .ifPresent(name -> edits.set(name, ValueTemplate.variable("request-id")));
         });
+        edits.keep("x-forwarded-proto", branch.proxies());
+        edits.simplify(branch.facts());
         omitIfStandard(edits, "x-forwarded-for", CLIENT);
         omitIfStandard(
                 edits, "x-forwarded-proto", ValueTemplate.literal(branch.bind().isTls() ? "https" : "http"));

@@ -102,6 +102,7 @@ final class FrontendTranslator {
         }
         listeners.forEach(
                 bound -> addListener(bound, covered.getOrDefault(bound.address().port(), List.of())));
+        actions.reportSeparateLimits();
         finish();
     }
 

@@ -40,6 +40,11 @@ final class HaproxyParser {
     private static final Pattern BEFORE_SECRET = Pattern.compile("(\\bstats\\s+auth|password|dynamic-cookie-key"
             + "|(?i:authorization)|send\\s+\"?(?i:auth)\\\\?|setenv\\s+\\S+)\\s.*");
 
+    /** Matches the start of a line that could restrict or hide less with an empty variable anywhere in it. */
+    private static final Pattern NEEDS_VARIABLES = Pattern.compile("(bind|(default-)?server(-template)?|acl|use_backend"
+            + "|default_backend|(pre)?setenv|stats (uri|scope)|(req|rsp)i?(del|rep|deny|tarpit)"
+            + "|(http|tcp)-\\S+ (\\w+ )?(del-header|replace-\\w+|set-(path|pathq|uri|query|src|var\\S+)|track-sc.)) ");
+
     /** The state of an {@code .if} block. */
     private enum Block {
         ACTIVE,
@@ -135,6 +140,9 @@ final class HaproxyParser {
             lexer.deferred().forEach(entry::differs);
             add(directive);
         }
+        lexer.defaulted()
+                .forEach(name -> entry.differs("$" + name + " is not set, so the output has its default. If HAProxy"
+                        + " runs with it, set it and import again."));
         if (!directive.word(0).startsWith("log")) {
             lexer.variables().forEach(name -> entry.differs(environmentNote(name, environment)));
         }
@@ -142,7 +150,9 @@ final class HaproxyParser {
 
     /** An empty address would bind everywhere, and an empty pattern would remove a restriction. */
     private static void requireVariables(HaproxyDirective directive, HaproxyLexer lexer) {
-        int start = directive.word(0).matches("bind|server(-template)?|acl|use_backend|default_backend")
+        int start = NEEDS_VARIABLES
+                        .matcher(String.join(" ", directive.words()) + " ")
+                        .lookingAt()
                 ? 0
                 : Math.max(directive.words().indexOf("if"), directive.words().indexOf("unless"));
         Optional<String> name = start < 0 ? Optional.empty() : lexer.unsetVariableFrom(start);

@@ -56,6 +56,16 @@ final class HeaderRuleEdits {
         apply(HeaderEdit.add(name, value));
     }
 
+    /** Keeps a header that Headgate would replace in the messages that meet a condition. Rules still edit it. */
+    void keep(String name, AclCondition guard) {
+        if (edited(name).filter(value -> value.template().isPresent()).isEmpty()) {
+            var isPresent = AclCondition.test(AclCondition.Subject.HEADER, name, List.of(AclPattern.ANYTHING));
+            edits.addFirst(new Guarded(
+                    AclCondition.allOf(List.of(guard, isPresent)),
+                    HeaderEdit.set(name, ValueTemplate.variable("header." + name))));
+        }
+    }
+
     /** Undoes all edits of a header, and returns the value that it was set to. */
     Optional<ValueTemplate> forget(String name) {
         Optional<ValueTemplate> value =

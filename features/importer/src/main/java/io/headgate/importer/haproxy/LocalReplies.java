@@ -27,6 +27,7 @@ import java.util.regex.Pattern;
 /** Translates the responses that HAProxy generates itself: denials, redirects and error pages. Used for one import. */
 final class LocalReplies {
     static final String AFTER_RESPONSE = "http-after-response";
+    static final int TOO_MANY_REQUESTS = 429;
     private static final int MAX_BODY_CHARACTERS = 65_536;
     private static final Pattern STATUS_LINE = Pattern.compile("HTTP/1\\.[01] ([2-5][0-9][0-9]).*");
 
@@ -300,27 +301,40 @@ final class LocalReplies {
     /** Adds the {@code error-pages} of a route that forwards. Each page is an internal route. */
     void addErrorPages(RequestBranch branch, OutputMap route) {
         for (int status : GATEWAY_ERRORS) {
-            errorPage(branch, status).ifPresent(reply -> {
-                if (reply.action().get("error-pages") instanceof List<?> list
-                        && list.getFirst() instanceof OutputMap own) {
-                    OutputMap entry = own.copy().put("status", status);
-                    Object sent = Objects.requireNonNull(own.get(own.has("as") ? "as" : "status"));
-                    route.add("error-pages", sent.equals((long) status) ? entry : entry.put("as", sent));
-                    return;
-                }
-                OutputMap page = reply.action().copy();
-                reply.headers().forEach(page.map("headers").map("response").map("set")::put);
-                String name = internalRoutes.computeIfAbsent(page, _ -> routeNames.claim("error-" + status));
-                route.add(
-                        "error-pages",
-                        OutputMap.of("status", status)
-                                .put("internal-redirect", OutputMap.of("route", name))
-                                .put("as", "target"));
-            });
+            errorPage(branch, status).ifPresent(reply -> route.add("error-pages", replacing(status, reply)));
         }
     }
 
-    /** Returns the internal routes that {@link #addErrorPages} has referred to. */
+    /** Returns the entry of {@code error-pages} that replaces a limit's 429 with the page of a rule, if it has one. */
+    Optional<OutputMap> rejection(RequestBranch branch, HaproxyDirective action) {
+        // The samples in such a response are usually the counters, for which Headgate has no variables.
+        if (action.word(0).matches("reject|silent-drop")
+                || action.words().stream().anyMatch(word -> word.contains("%["))) {
+            return Optional.empty();
+        }
+        return Optional.of(parse(branch, action, action.is("tarpit") ? 500 : 403))
+                .filter(reply -> !reply.headers().isEmpty()
+                        || reply.action().has("redirect")
+                        || reply.action().has("error-pages")
+                        || reply.action().map("respond").has("body"))
+                .map(reply -> replacing(TOO_MANY_REQUESTS, reply));
+    }
+
+    private OutputMap replacing(int status, Reply reply) {
+        if (reply.action().get("error-pages") instanceof List<?> list && list.getFirst() instanceof OutputMap own) {
+            OutputMap entry = own.copy().put("status", status);
+            Object sent = Objects.requireNonNull(own.get(own.has("as") ? "as" : "status"));
+            return sent.equals((long) status) ? entry : entry.put("as", sent);
+        }
+        OutputMap page = reply.action().copy();
+        reply.headers().forEach(page.map("headers").map("response").map("set")::put);
+        String name = internalRoutes.computeIfAbsent(page, _ -> routeNames.claim("error-" + status));
+        return OutputMap.of("status", status)
+                .put("internal-redirect", OutputMap.of("route", name))
+                .put("as", "target");
+    }
+
+    /** Returns the internal routes that the entries of {@code error-pages} refer to. */
     List<OutputMap> internalRoutes() {
         return internalRoutes.entrySet().stream()
                 .map(page -> OutputMap.of("name", page.getValue())

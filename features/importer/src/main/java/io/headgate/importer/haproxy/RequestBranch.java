@@ -49,6 +49,8 @@ final class RequestBranch {
     private String removedStart = "";
     private ValueTemplate query = QUERY;
     private AclCondition captures = AclCondition.always();
+    private AclCondition proxies = AclCondition.never();
+    private @Nullable OutputMap rejection;
     private @Nullable HaproxySection backend;
     private String name;
 
@@ -77,6 +79,8 @@ final class RequestBranch {
         copy.removedStart = removedStart;
         copy.query = query;
         copy.captures = captures;
+        copy.proxies = proxies;
+        copy.rejection = rejection;
         copy.backend = backend;
         copy.name = name;
         return copy;
@@ -204,6 +208,15 @@ final class RequestBranch {
         return variable("src").orElse(FetchedSample.part(Subject.CLIENT, ""));
     }
 
+    /** Returns the condition for the peers that {@code set-src} rules accept an address from. */
+    AclCondition proxies() {
+        return proxies;
+    }
+
+    void addProxies(AclCondition listed) {
+        proxies = AclCondition.anyOf(List.of(proxies, listed));
+    }
+
     /** Whether anything but the path uses the groups of the last expression, which another one would replace. */
     boolean usesGroups() {
         return Stream.of(
@@ -224,6 +237,19 @@ final class RequestBranch {
 
     void addLimit(String limit) {
         limits.add(limit);
+    }
+
+    boolean hasLimits() {
+        return !limits.isEmpty();
+    }
+
+    /** Returns the entry of {@code error-pages} for the requests that a limit rejects. */
+    Optional<OutputMap> rejection() {
+        return Optional.ofNullable(rejection);
+    }
+
+    void rejectWith(OutputMap page) {
+        rejection = page;
     }
 
     /** Sets the value of the route's {@code access-log}. */
@@ -348,6 +374,7 @@ final class RequestBranch {
         route.put("access-log", accessLog);
         if (!limits.isEmpty() && !route.has("drop")) {
             route.put("limits", limits);
+            rejection().ifPresent(page -> route.add("error-pages", page.copy()));
         }
         if (!route.has("drop")) {
             List.copyOf(authenticators.values()).reversed().forEach(each -> OutputConfig.requireFirst(route, each));

@@ -187,13 +187,18 @@ final class RoutePlanner {
                 if (!scope.isEmpty() && branch.ruleCount() >= MIN_RULES_FOR_MAP && narrowKey(settings, scope)) {
                     scope.clear();
                 }
-                rule.line()
-                        .entry()
-                        .differs("A limit counts the requests that meet the other conditions, and rejects with 429.");
+                rule.line().entry().differs("A limit counts the requests that meet the other conditions.");
                 String name = actions.limit(table, settings);
+                actions.recordLimit(
+                        table,
+                        new RuleActions.LimitUse(
+                                branch.frontend().name(),
+                                String.valueOf(limit.get("key")),
+                                name,
+                                rule.line().entry()));
                 if (!branch.hasLimit(name)) {
                     fork(branch, AclCondition.allOf(scope), taken -> {
-                        taken.addLimit(name);
+                        actions.enforce(name, rule, taken);
                         if (!taken.equals(branch)) {
                             // A new branch has yet to meet the other alternatives.
                             taken.insertRules(List.of(rule));

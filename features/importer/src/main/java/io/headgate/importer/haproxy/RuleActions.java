@@ -10,12 +10,16 @@ import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.source.Ledger;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Gives each action of a rule its effect. Used for one import. */
 final class RuleActions {
@@ -39,11 +43,15 @@ final class RuleActions {
     /** The rule set of a redirect with {@code append-slash}, once the path is known not to end with one. */
     private static final String APPENDING_SLASH = "append-slash";
 
+    /** @param key the limit's key before the conditions of the rule have narrowed it */
+    record LimitUse(String frontend, String key, String limit, Ledger.Entry rule) {}
+
     private final HaproxyFile file;
     private final OutputConfig output;
     private final LocalReplies replies;
     private final BackendForwarding forwarding;
     private final Map<List<Object>, String> limits = new HashMap<>();
+    private final Map<String, Set<LimitUse>> limitUses = new LinkedHashMap<>();
 
     RuleActions(HaproxyFile file, OutputConfig output, LocalReplies replies, BackendForwarding forwarding) {
         this.file = file;
@@ -136,6 +144,9 @@ final class RuleActions {
 
     /** Puts the condition of a rule that sets an address or a key into a map, and returns whether it did. */
     boolean applyByMap(ProxyRule rule, AclCondition condition, RequestBranch branch) {
+        if (rule.action().is("set-src") && !branch.isTcp()) {
+            trustProxies(rule, branch);
+        }
         if (branch.isTcp() || condition.equals(AclCondition.always()) || condition.equals(AclCondition.never())) {
             return false;
         }
@@ -153,6 +164,66 @@ final class RuleActions {
         source.ifPresent(
                 map -> branch.setVariable("src", FetchedSample.part(Subject.ADDRESS, SampleMaps.variableOf(map))));
         return source.isPresent();
+    }
+
+    /** Records the peers that the condition of a {@code set-src} lists. */
+    private void trustProxies(ProxyRule rule, RequestBranch branch) {
+        AclCondition listed = AclCondition.anyOf(AclReader.read(file, branch, rule).alternatives().stream()
+                .map(each -> each.conjuncts().stream()
+                        .filter(RuleActions::listsAddresses)
+                        .toList())
+                .filter(lists -> !lists.isEmpty())
+                .map(AclCondition::allOf)
+                .toList());
+        branch.addProxies(listed);
+        rule.line()
+                .entry()
+                .differs(
+                        listed.equals(AclCondition.never())
+                                ? "Without that, endpoints get the listener's scheme in X-Forwarded-Proto, and none"
+                                        + " of a proxy's other forwarding headers."
+                                : "Without that, a header rule keeps the X-Forwarded-Proto of these proxies, but not"
+                                        + " their other forwarding headers.");
+    }
+
+    private static boolean listsAddresses(AclCondition condition) {
+        return condition.alternatives().stream()
+                .allMatch(each -> each instanceof AclCondition.ValueTest test
+                        && (test.subject() == Subject.CLIENT || test.subject() == Subject.ADDRESS));
+    }
+
+    /** Gives a branch the limit of a rule, and the page with which that rule rejects requests. */
+    void enforce(String limit, ProxyRule rule, RequestBranch branch) {
+        Ledger.Entry entry = rule.line().entry();
+        Optional<OutputMap> page = replies.rejection(branch, rule.action());
+        if (branch.hasLimits() && !page.equals(branch.rejection())) {
+            entry.differs("All limits of a route reject with the first page that one of their rules has.");
+        } else if (page.isEmpty()) {
+            entry.differs("It rejects with Headgate's own 429.");
+        }
+        branch.addLimit(limit);
+        branch.rejection().or(() -> page).ifPresent(branch::rejectWith);
+    }
+
+    /** Records the limit that a rule gets for a key in a stick table. */
+    void recordLimit(String table, LimitUse use) {
+        limitUses.computeIfAbsent(table, _ -> new LinkedHashSet<>()).add(use);
+    }
+
+    /** Reports the stick tables whose requests several limits count apart. */
+    void reportSeparateLimits() {
+        limitUses.forEach((table, uses) -> {
+            Map<String, Set<String>> byFrontend = uses.stream()
+                    .collect(Collectors.groupingBy(
+                            LimitUse::frontend, Collectors.mapping(LimitUse::limit, Collectors.toSet())));
+            if (Set.copyOf(byFrontend.values()).size() > 1
+                    || uses.stream().map(LimitUse::key).distinct().count() > 1) {
+                String names = uses.stream().map(LimitUse::limit).distinct().collect(Collectors.joining(", "));
+                uses.forEach(use -> use.rule()
+                        .differs("The table " + table + " becomes limits that count separately (" + names
+                                + "), so a client that reaches several of them can send more requests."));
+            }
+        });
     }
 
     /** Returns the name of the limit with these settings. Limits that differ only in a ban are one, with the ban. */

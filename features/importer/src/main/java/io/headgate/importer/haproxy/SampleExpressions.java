@@ -21,7 +21,6 @@ import java.util.stream.IntStream;
 /** Evaluates the sample expressions and log formats in one rule, for the requests on one branch. */
 record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirective line) {
     private static final String USER = "auth.user";
-    private static final String ADDRESS = "[0-9]+(?:\\.[0-9]+){3}|[0-9a-fA-F]*:[0-9a-fA-F.:]+";
 
     /** A header's name, with 1 for its first value or -1 for its last. */
     private static final Pattern OCCURRENCE = Pattern.compile("([\\w-]{1,128})(?:,(-?1))?");
@@ -463,6 +462,10 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
         return file.maps().item(occurrence.group(1), "1".equals(occurrence.group(2)), regex, otherwise);
     }
 
+    private ValueTemplate address(MatchResult occurrence, boolean isStrict, ValueTemplate otherwise) {
+        return file.maps().address(occurrence.group(1), "1".equals(occurrence.group(2)), isStrict, otherwise);
+    }
+
     /** Without an occurrence, an ACL tests every address of a list, and Headgate only the last. */
     private FetchedSample headerAddress(String argument) {
         Matcher occurrence = OCCURRENCE.matcher(argument.toLowerCase(Locale.ROOT));
@@ -470,7 +473,7 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
             return unavailable("hdr_ip(" + argument + ")");
         }
         var address = FetchedSample.part(
-                Subject.ADDRESS, SampleMaps.variableOf(item(occurrence, ADDRESS, ValueTemplate.EMPTY)));
+                Subject.ADDRESS, SampleMaps.variableOf(address(occurrence, /* isStrict= */ true, ValueTemplate.EMPTY)));
         if (occurrence.group(2) != null) {
             return address;
         }
@@ -485,7 +488,7 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
         Matcher call = Pattern.compile("(?:req\\.)?hdr(?:_ip)?\\((.*)\\)").matcher(expression);
         Matcher occurrence = OCCURRENCE.matcher(call.matches() ? call.group(1).toLowerCase(Locale.ROOT) : "");
         return occurrence.matches() && isOriginal(occurrence.group(1))
-                ? branch.source().template().map(previous -> item(occurrence, ADDRESS, previous))
+                ? branch.source().template().map(previous -> address(occurrence, expression.contains("_ip("), previous))
                 : Optional.empty();
     }
 

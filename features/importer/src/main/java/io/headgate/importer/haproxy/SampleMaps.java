@@ -15,6 +15,7 @@ import io.headgate.importer.output.ValueTemplate;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -44,6 +45,9 @@ final class SampleMaps {
 
     /** A use of a map in a template, or in the key of a limit. */
     private static final Pattern REFERENCE = Pattern.compile("(?:\\$\\{map\\.|map:)([\\w-]+)");
+
+    private static final String OCTET = "0*(25[0-5]|2[0-4]\\d|1?\\d?\\d)";
+    private static final String IPV6 = "([0-9a-fA-F]*:[0-9a-fA-F.:]+)";
 
     private static final ValueTemplate LISTED = ValueTemplate.literal("1");
 
@@ -264,12 +268,36 @@ final class SampleMaps {
 
     /** Returns the first or last of the values between a header's commas, or a default unless it matches. */
     ValueTemplate item(String header, boolean isFirst, String regex, ValueTemplate otherwise) {
-        String whole = isFirst ? " *(" + regex + ") *(?:,.*)?" : "(?:.*,)? *(" + regex + ") *";
         return add(
                 header,
                 new OutputTable(ValueTemplate.variable("header." + header))
-                        .pattern(whole, ValueTemplate.variable("1"))
+                        .pattern(inList("(" + regex + ")", isFirst), ValueTemplate.variable("1"))
                         .otherwise(otherwise));
+    }
+
+    /**
+     * Returns the address in the first or last value of a header, without a port, or a default if there is none.
+     *
+     * @param isStrict true for {@code hdr_ip}, which accepts only a port behind an IPv4 address, and brackets around
+     *     an IPv6 address. The conversion of a text ignores whatever follows an IPv4 address.
+     */
+    ValueTemplate address(String header, boolean isFirst, boolean isStrict, ValueTemplate otherwise) {
+        ValueTemplate dotted = ValueTemplate.variable("1");
+        for (String group : List.of("2", "3", "4")) {
+            dotted = dotted.plus(".").plus(ValueTemplate.variable(group));
+        }
+        String ipv4 = String.join("\\.", Collections.nCopies(4, OCTET))
+                + (isStrict ? "(?::\\d{1,5})?" : "(?:[^\\d.,][^,]*)?");
+        return add(
+                header,
+                new OutputTable(ValueTemplate.variable("header." + header))
+                        .pattern(inList(ipv4, isFirst), dotted)
+                        .pattern(inList(isStrict ? "\\[?" + IPV6 + "\\]?" : IPV6, isFirst), ValueTemplate.variable("1"))
+                        .otherwise(otherwise));
+    }
+
+    private static String inList(String regex, boolean isFirst) {
+        return isFirst ? " *" + regex + " *(?:,.*)?" : "(?:.*,)? *" + regex + " *";
     }
 
     /** Returns the name of the variable that a text starts with. */

@@ -123,7 +123,7 @@ final class SharedSettings {
         }
         if (defaults.has("error-pages")
                 && route.map("respond").get("status") instanceof Long status
-                && status >= 500
+                && (status >= 500 || status == LocalReplies.TOO_MANY_REQUESTS)
                 && !route.has("error-pages")) {
             route.put("error-pages", false);
         }

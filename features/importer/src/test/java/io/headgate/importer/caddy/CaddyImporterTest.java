@@ -71,6 +71,19 @@ final class CaddyImporterTest {
                 "rate_limit {; zone all; }",
                 "templates",
                 "@blocked remote_ip {$UNSET}; respond @blocked 403",
+                "route {; file_server {; hide a {$UNSET}; }; }",
+                "route {; file_server {; hide *.{$UNSET}; }; }",
+                "respond /{$UNSET}/* 403; respond /a a",
+                "handle_path {$UNSET}/* {; abort; }",
+                "basic_auth {$UNSET} {; admin $2a$14$hash; }",
+                "request_header -{$UNSET}",
+                "header {; -X-{$UNSET}; }",
+                "reverse_proxy a:1 {; header_up -{$UNSET}; }",
+                "forward_auth auth:9091 {; uri /verify?group={$UNSET}; }",
+                "forward_auth auth:9091 {; uri /; copy_headers A {$UNSET}; }",
+                "rate_limit {; zone a {; match {; path /a {$UNSET}; }; events 1; window 1s; }; }",
+                "rewrite * /{$UNSET}{uri}",
+                "route {; vars a x{$UNSET}; @a vars a x; abort @a; }",
                 "@others {; not header X-Key {$UNSET}*; }; abort @others",
                 "@a expression {env.UNSET} == 'a'; abort @a",
                 "route {; templates; respond {{now}}; }",
@@ -322,7 +335,7 @@ final class CaddyImporterTest {
                 "rewrite * \"/a b\"; reverse_proxy a:1 | path: /a%20b",
                 "header Content-Type text; respond a | set: { content-type: text }",
                 "uri query +a \"b c\"; reverse_proxy a:1 | a=b+c${&query}",
-                "reverse_proxy a:1 {; transport http {; keepalive off; }; } | idle: 1s",
+                "root /a; file_server browse {; hide b/ ./c/d; } | listing: true, hide: [b]",
                 "reverse_proxy a:1 {; transport fastcgi {; env SCRIPT_FILENAME /a.cgi; }; } | SCRIPT_FILENAME: /a.cgi",
                 "reverse_proxy a:1 {; transport fastcgi {; root /b; split .py; }; } | root: /b, extension: .py",
                 "metrics /metrics | stats: prometheus",
@@ -389,6 +402,31 @@ final class CaddyImporterTest {
                         "[!env \"${APP}\"]",
                         "[!env \"a:${PORT}\"]",
                         "!env \"Bearer ${TOKEN}\"");
+    }
+
+    @Test
+    void reportsEachDefaultThatItUsesAndEachLineThatIsLeftOut() throws IOException {
+        Imported imported = site("@a remote_ip {$BANNED:192.0.2.1} # {$COMMENT:a}; abort @a; {$NONE:}; {$MORE};"
+                + " respond \"# {$NAME:red} {$PASSWORD:secret}\"");
+
+        assertThat(imported.reported(Verdict.DIFFERS))
+                .containsExactly("{$BANNED:...}", "{$NONE:...}", "{$PASSWORD:...}", "{$MORE}");
+        assertThat(imported.output()).contains("192.0.2.1", "# blue secret");
+    }
+
+    @Test
+    void aRestrictionOnClientsIsDeniedIfTheTrustedProxiesAreNotSet() throws IOException {
+        Imported imported = translate("{; servers {; trusted_proxies static 10.0.0.1 {$UNSET}; }; };"
+                + " :80; @a client_ip 192.0.2.1; abort @a");
+
+        assertThat(imported.reported(Verdict.DENIED)).containsExactly("abort @a");
+    }
+
+    @Test
+    void connectionsToEndpointsAreAlwaysReused() throws IOException {
+        Imported imported = site("reverse_proxy a:1 {; transport http {; keepalive off; }; }");
+
+        assertThat(imported.reported(Verdict.UNSUPPORTED)).containsExactly("keepalive off");
     }
 
     @Test

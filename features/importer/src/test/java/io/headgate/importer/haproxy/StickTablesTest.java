@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.importer.source.Verdict;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -72,6 +73,31 @@ final class StickTablesTest {
 
         assertThat(imported.result().isSuccess()).isFalse();
         assertThat(imported.output()).doesNotContain("protocol: tcp");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"deny, 403", "deny deny_status 429, 429"})
+    void aLimitRejectsWithThePageOfItsRule(String action, int status) throws IOException {
+        Files.writeString(directory.resolve("page.http"), "HTTP/1.0 " + status + " No\r\n\r\nslow");
+
+        assertThat(imported(TABLE + "errorfile " + status + " page.http; http-request track-sc0 src; http-request "
+                        + action + " if { sc0_http_req_rate gt 9 }"))
+                .contains(
+                        "error-pages: [{ status: 429, internal-redirect: { route: error-429 }, as: target }]",
+                        "respond: { status: " + status + ", body: slow }");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 9, 0", "http-request set-src hdr(a), 9, 2", "'', 5, 2"})
+    void aTableThatBecomesSeparateLimitsIsReported(String rule, int rate, int reported) throws IOException {
+        String limit = "http-request track-sc0 src table app; http-request deny if { sc0_http_req_rate gt %d }; ";
+        ImportedProxy imported = ImportedProxy.listen(
+                directory,
+                TABLE + limit.formatted(9) + "listen b; mode http; bind :81; " + rule + "; " + limit.formatted(rate));
+
+        assertThat(imported.result().findings())
+                .filteredOn(finding -> finding.message().contains("count separately (app, app-2)"))
+                .hasSize(reported);
     }
 
     @Test

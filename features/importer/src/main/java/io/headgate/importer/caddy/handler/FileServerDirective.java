@@ -99,10 +99,18 @@ final class FileServerDirective {
         List<String> names = new ArrayList<>(List.of(
                 context.file().toString(),
                 Path.of(directive.entry().at().file()).toAbsolutePath().toString()));
-        directive
-                .children("hide")
-                .forEach(hide -> hide.args()
-                        .forEach(name -> names.add(state.placeholders().literal(name))));
+        for (CaddyDirective hide : directive.children("hide")) {
+            for (String argument : hide.args()) {
+                String name = state.placeholders().literal(argument);
+                names.add(name);
+                unlisted(name).ifPresent(entry -> {
+                    names.add(entry);
+                    hide.entry()
+                            .differs("Caddy leaves " + entry + " out of the listing of every directory. Headgate"
+                                    + " also responds to it with 404.");
+                });
+            }
+        }
         return names.stream()
                 .filter(name -> !name.isEmpty())
                 .flatMap(name -> (name.contains("/") ? belowRoot(name) : Optional.of(name)).stream())
@@ -113,6 +121,26 @@ final class FileServerDirective {
                 .map(FileServerDirective::checked)
                 .distinct()
                 .toList();
+    }
+
+    /**
+     * Returns the name that a path keeps out of listings. Caddy tests their entries as if they were in its working
+     * directory, which is taken to be that of the Caddyfile.
+     */
+    private Optional<String> unlisted(String pattern) {
+        List<String> path = segments(pattern);
+        return browses()
+                        && pattern.contains("/")
+                        && !path.isEmpty()
+                        && !path.getLast().startsWith(".")
+                        && path.subList(0, path.size() - 1).equals(segments("."))
+                ? Optional.of(path.getLast())
+                : Optional.empty();
+    }
+
+    private boolean browses() {
+        return directive.args().contains("browse")
+                || !directive.children("browse").isEmpty();
     }
 
     /** Converts a pattern for paths in the file system, unless it matches nothing in the root. */
@@ -220,7 +248,7 @@ final class FileServerDirective {
                 default -> option.unsupported("See the keys of files.");
             }
         }
-        if (directive.args().contains("browse") || !directive.children("browse").isEmpty()) {
+        if (browses()) {
             directive
                     .entry()
                     .differs("Listings are Headgate's own page, in HTML, without names that start with a dot.");

@@ -3,6 +3,7 @@ package io.headgate.importer.caddy.handler;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
+import io.headgate.importer.source.Ledger;
 import io.headgate.importer.source.OutsideLinks;
 import io.headgate.importer.source.UnsetVariables;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ public final class SiteContext {
     private final DirectiveOrder order;
     private final OutputConfig output;
     private final UnsetVariables unset;
+    private final Map<Ledger.Entry, String> weakened;
     private final Map<String, List<SiteHandler>> namedRoutes = new HashMap<>();
     private final Map<OutputMap, String> pools = new HashMap<>();
 
@@ -24,13 +26,18 @@ public final class SiteContext {
     private final Map<String, Optional<String>> outsideLinks = new HashMap<>();
     private final List<CaddyDirective> globalLogs;
 
-    /** @param globalLogs the global options {@code log}, which need not have been read yet */
+    /**
+     * @param globalLogs the global options {@code log}, which need not have been read yet
+     * @param weakened the directives that need an unset variable to restrict requests, with its name
+     */
     public SiteContext(
             Path file,
             DirectiveOrder order,
             List<CaddyDirective> globalLogs,
             UnsetVariables unset,
+            Map<Ledger.Entry, String> weakened,
             OutputConfig output) {
+        this.weakened = weakened;
         this.unset = unset;
         this.globalLogs = globalLogs;
         this.file = file.toAbsolutePath().normalize();
@@ -50,6 +57,11 @@ public final class SiteContext {
             throw invoke.invalid("the named route " + invoke.arg(0) + " is not defined");
         }
         return route;
+    }
+
+    /** Returns an unset variable without which a handler would restrict or hide less. */
+    Optional<String> missingVariable(CaddyDirective handler) {
+        return Optional.ofNullable(weakened.get(handler.entry()));
     }
 
     Path file() {

@@ -186,7 +186,8 @@ public final class SiteTranslator {
             return Optional.empty();
         }
         try {
-            Optional<PendingMatcher> guard = pendingMatcher(handler, state);
+            Optional<String> unset = context.missingVariable(directive);
+            Optional<PendingMatcher> guard = unset.isPresent() ? Optional.empty() : pendingMatcher(handler, state);
             if (guard.isPresent()) {
                 state.changeResponseHeaders(directive, guard.get());
                 return Optional.empty();
@@ -194,6 +195,9 @@ public final class SiteTranslator {
             Purpose purpose = handler.mayRestrict() ? Purpose.RESTRICTION : Purpose.OTHER;
             if (handler.matcher() != null && !CaddyMatchers.matches(handler.matcher(), state.request(), purpose)) {
                 return Optional.empty();
+            }
+            if (unset.isPresent()) {
+                return Optional.of(deny(directive, unset.get() + " is not set. Set it and import again."));
             }
             if (handler.isExclusive()) {
                 state.pending()

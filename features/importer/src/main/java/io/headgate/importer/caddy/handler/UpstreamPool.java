@@ -199,8 +199,8 @@ final class UpstreamPool {
             }
             case "keepalive" -> {
                 if (option.arg(0).equals("off")) {
-                    option.entry().differs("Headgate still reuses a connection that has been idle for less than 1s.");
-                    pool.map("timeouts").put("idle", "1s");
+                    option.unsupported("Headgate reuses connections. To prevent that, make the endpoint respond with"
+                            + " Connection: close.");
                 } else {
                     pool.map("timeouts").put("idle", CaddyValues.timeout(option, Duration.ofSeconds(1)));
                 }

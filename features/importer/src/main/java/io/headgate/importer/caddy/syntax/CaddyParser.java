@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a Caddyfile and expands its environment variables and imports. Used for one import. */
@@ -26,6 +27,12 @@ public final class CaddyParser {
     private static final Pattern RUNTIME_VARIABLE = Pattern.compile("(?<!\\\\)\\{env\\.(\\w+)}");
     /** A variable that is left in a word. Group 1 is absent for one that Caddy reads at run time. */
     private static final Pattern UNSET = Pattern.compile("\\{(\\$)([^}:\\s]+)}|(?<!\\\\)\\{env\\.(\\w+)}");
+
+    /** The start of a line in which a comment has begun. */
+    private static final Pattern COMMENT = Pattern.compile("(?:\"[^\"]*+\"|`[^`]*+`|[^\"`#]|(?<=\\S)#)*+#");
+
+    /** The directives whose blocks contain handlers. */
+    private static final Pattern CONTAINER = Pattern.compile("handle(_path|_errors|_response)?|route");
 
     private static final Pattern JSON = Pattern.compile("\\s*\\{\\s*\"");
 
@@ -43,6 +50,8 @@ public final class CaddyParser {
 
     /** For each line with an unset variable that has become empty, one such name. */
     private final Map<SourceLine, String> emptyVariables = new HashMap<>();
+
+    private final Map<Ledger.Entry, String> weakened = new HashMap<>();
 
     private Path directory = Path.of("");
     private int lineCount;
@@ -81,23 +90,34 @@ public final class CaddyParser {
         return blocks;
     }
 
+    /** Returns the parsed directives that would restrict or hide less without an unset variable, with its name. */
+    public Map<Ledger.Entry, String> weakened() {
+        return Map.copyOf(weakened);
+    }
+
     /** Drops the lines outside blocks that have only unset variables, except the address of a site without braces. */
-    private static List<CaddyLine> withoutEmptyLines(List<CaddyLine> lines) {
+    private List<CaddyLine> withoutEmptyLines(List<CaddyLine> lines) {
         List<CaddyLine> kept = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
             boolean isAddress =
                     kept.stream().allMatch(earlier -> earlier.tokens().isEmpty())
                             && i + 1 < lines.size()
                             && lines.get(i + 1).name().matches("(?!localhost$)[a-z_]+|@.*");
-            if (isAddress || !isEmpty(lines.get(i))) {
+            if (isAddress || !dropIfEmpty(lines.get(i))) {
                 kept.add(lines.get(i));
             }
         }
         return kept;
     }
 
-    private static boolean isEmpty(CaddyLine line) {
-        return line.block() == null && line.tokens().stream().allMatch(CaddyParser::isEmpty);
+    /** Reports a line that has only unset variables, and returns whether it is one. */
+    private boolean dropIfEmpty(CaddyLine line) {
+        boolean isEmpty = line.block() == null && line.tokens().stream().allMatch(CaddyParser::isEmpty);
+        if (isEmpty && !line.tokens().isEmpty()) {
+            enter(line, /* isSecret= */ false)
+                    .differs("It is not set, so the line is left out. If Caddy runs with it, set it and import again.");
+        }
+        return isEmpty;
     }
 
     private static boolean isEmpty(CaddyToken token) {
@@ -108,8 +128,15 @@ public final class CaddyParser {
     /** A variable that has neither a value nor a default stays in its word. */
     private List<CaddyLine> lines(Path file, String text) {
         var expanded = new StringBuilder();
+        int number = 0;
         for (String line : text.split("\n", -1)) {
+            var at = new SourceLine(file.toString(), ++number);
+            Matcher comment = COMMENT.matcher(line);
+            int end = line.contains("{$") && comment.lookingAt() ? comment.end() : line.length();
             expanded.append(VARIABLE.matcher(line).replaceAll(variable -> {
+                if (variable.group(2) != null && variable.start() < end) {
+                    reportDefault(at, variable.group(1));
+                }
                 String value = environment.getOrDefault(variable.group(1), variable.group(2));
                 return Matcher.quoteReplacement(Objects.requireNonNullElse(value, variable.group()));
             }));
@@ -117,6 +144,15 @@ public final class CaddyParser {
         }
         files.unsetVariables().avoid(expanded.toString());
         return CaddyLine.of(CaddyLexer.tokens(file.toString(), expanded.toString()));
+    }
+
+    /** A default gets an entry of its own, because it may be empty, a secret, or more than one directive. */
+    private void reportDefault(SourceLine at, String name) {
+        if (!environment.containsKey(name)) {
+            ledger.enter(at, "{$" + name + ":...}")
+                    .differs(name + " is not set, so the output has its default. If Caddy runs with it, set it and"
+                            + " import again.");
+        }
     }
 
     private void remark(SourceLine at, String text) {
@@ -192,11 +228,14 @@ public final class CaddyParser {
     }
 
     private CaddyDirective directive(CaddyLine line) {
-        return directive(line, /* isSecret= */ false, /* parent= */ null);
+        return directive(line, /* isSecret= */ false, /* parent= */ null, /* isHandler= */ false);
     }
 
-    /** @param parent the name of the enclosing directive; null for a site */
-    private CaddyDirective directive(CaddyLine line, boolean isSecret, @Nullable String parent) {
+    /**
+     * @param parent the name of the enclosing directive; null for a site
+     * @param isHandler whether the line is directly in a site or in another block of handlers
+     */
+    private CaddyDirective directive(CaddyLine line, boolean isSecret, @Nullable String parent, boolean isHandler) {
         // Issuers and certificate managers other than Caddy's own may take an API key as an argument.
         boolean mayHaveApiKey =
                 String.join(" ", texts(line)).matches("(?s)((cert_)?issuer|get_certificate) (?!acme\\b|internal\\b).*");
@@ -204,14 +243,21 @@ public final class CaddyParser {
                 || mayHaveApiKey
                 || (parent != null && SECRET.matcher(line.name()).matches());
         Ledger.Entry entry = enter(line, hides);
-        List<String> words = words(withStandIns(line, parent, entry));
+        List<String> words = words(withStandIns(line, parent, isHandler, entry));
         if (!hides) {
             remarks.getOrDefault(line.at(), List.of()).forEach(entry::differs);
         }
+        boolean hasHandlers = parent == null || CONTAINER.matcher(line.name()).matches();
         List<CaddyDirective> children = line.children().stream()
-                .filter(child -> !isEmpty(child) || line.name().matches("basic_?auth|@.*|not"))
-                .map(child -> directive(child, hides, line.name()))
+                .filter(child -> line.name().matches("basic_?auth|@.*|not|match|copy_headers") || !dropIfEmpty(child))
+                .map(child -> directive(child, hides, line.name(), hasHandlers))
                 .toList();
+        if (!hasHandlers) {
+            children.stream()
+                    .flatMap(child -> Stream.ofNullable(weakened.get(child.entry())))
+                    .findFirst()
+                    .ifPresent(name -> weakened.put(entry, name));
+        }
         if (line.name().startsWith("@")) {
             Optional<String> unset = unsetVariable(line);
             if (unset.isPresent()) {
@@ -230,7 +276,7 @@ public final class CaddyParser {
     }
 
     /** Gives the unset variables a stand-in where Headgate can read them, and otherwise Caddy's empty value. */
-    private CaddyLine withStandIns(CaddyLine line, @Nullable String parent, Ledger.Entry entry) {
+    private CaddyLine withStandIns(CaddyLine line, @Nullable String parent, boolean isHandler, Ledger.Entry entry) {
         List<String> words = texts(line);
         List<CaddyToken> tokens = new ArrayList<>();
         for (int i = 0; i < words.size(); i++) {
@@ -244,12 +290,13 @@ public final class CaddyParser {
                     return "$0";
                 }
                 String before = word.substring(0, variable.start());
-                if (parent == null && word.startsWith("://", variable.end())) {
+                String after = word.substring(variable.end());
+                if (parent == null && after.startsWith("://")) {
                     throw new SourceException(line.at(), name + " is not set. Set it and import again.");
                 }
                 Optional<Form> form = parent == null
                         ? Optional.of(VariablePlaces.inAddress(before))
-                        : VariablePlaces.inDirective(parent, words, index, before, word.substring(variable.end()));
+                        : VariablePlaces.inDirective(parent, words, index, before, after);
                 if (form.isPresent() && name.matches("[A-Za-z_]\\w*")) {
                     if (parent == null || !parent.matches("basic_?auth")) {
                         entry.differs(form.get().difference(name));
@@ -260,6 +307,21 @@ public final class CaddyParser {
                     return "$0";
                 }
                 emptyVariables.put(line.at(), name);
+                // A placeholder without a value makes the matchers that depend on it untranslatable.
+                String placeholder = Matcher.quoteReplacement("{env." + name + "}");
+                if (isHandler && index == 1 && VariablePlaces.isInPathMatcher(line.name(), before, after)) {
+                    return before.isEmpty() ? "/" + placeholder : placeholder;
+                }
+                String outer = Objects.requireNonNullElse(parent, "");
+                if (line.name().equals("vars")
+                        || outer.equals("vars")
+                        || (outer.equals("servers") && line.name().matches("trusted_proxies|client_ip_headers"))) {
+                    return placeholder;
+                }
+                if (VariablePlaces.restricts(outer, line.name(), before)) {
+                    weakened.put(entry, name);
+                    return placeholder;
+                }
                 remark(line.at(), name + " is not set, so it is empty. Set it and import again.");
                 return "";
             });

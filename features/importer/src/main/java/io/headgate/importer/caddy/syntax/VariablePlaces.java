@@ -83,6 +83,23 @@ final class VariablePlaces {
                 });
     }
 
+    /** Whether a variable that starts a directive's first argument, or follows a slash there, is part of a matcher. */
+    static boolean isInPathMatcher(String name, String before, String after) {
+        return !name.matches("try_files|tls|bind|log")
+                && (before.startsWith("/")
+                        || (before.isEmpty()
+                                && (after.matches("[/*].*")
+                                        || name.matches("handle(_path)?|route|basic_?auth|abort"))));
+    }
+
+    /** Whether a directive could restrict or hide less if this variable were empty. */
+    static boolean restricts(String parent, String name, String before) {
+        return name.matches("hide|rewrite|uri|try_files|map|match|copy_headers|request_header|header_up")
+                || parent.matches("map|match|not|zone|copy_headers")
+                || (before.startsWith("-")
+                        && (parent.equals("header") || HEADER.matcher(name).matches()));
+    }
+
     private static Optional<Form> inMatcher(List<String> words, int index) {
         if (words.getFirst().equals("host")) {
             return Optional.of(Form.HOST);

@@ -28,6 +28,7 @@ public final class HaproxyLexer {
     private final List<String> deferred = new ArrayList<>();
     private final List<String> words = new ArrayList<>();
     private final Set<String> variables = new LinkedHashSet<>();
+    private final Set<String> defaulted = new LinkedHashSet<>();
     private final NavigableMap<Integer, String> unsetByWord = new TreeMap<>();
     private final StringBuilder word = new StringBuilder();
     private boolean inWord;
@@ -65,7 +66,12 @@ public final class HaproxyLexer {
         return line.substring(0, position);
     }
 
-    /** Returns the names of the environment variables that the line uses. */
+    /** Returns the names of the unset variables that have been replaced with their defaults. */
+    public Set<String> defaulted() {
+        return defaulted;
+    }
+
+    /** Returns the names of the other environment variables that have been replaced. */
     public Set<String> variables() {
         return variables;
     }
@@ -140,7 +146,7 @@ public final class HaproxyLexer {
             }
             return;
         }
-        variables.add(name);
+        (environment.containsKey(name) || variable.group(4) == null ? variables : defaulted).add(name);
         if (!environment.containsKey(name) && variable.group(4) == null) {
             unsetByWord.putIfAbsent(words.size(), name);
         }
