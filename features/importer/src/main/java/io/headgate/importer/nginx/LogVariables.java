@@ -7,6 +7,7 @@ import io.headgate.importer.output.ValueTemplate;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -172,12 +173,12 @@ final class LogVariables {
      * Returns a text as a template, and reports the differences on the directive.
      *
      * @param missing the text for a variable without a value
-     * @param client the value of {@code $remote_addr}
+     * @param known the values of {@code $remote_addr} and of variables from {@code set}
      */
-    ValueTemplate expand(NginxDirective directive, String text, String missing, ValueTemplate client) {
+    ValueTemplate expand(NginxDirective directive, String text, String missing, Map<String, ValueTemplate> known) {
         ValueTemplate template = NginxVariables.outside(translation, directive, text, name -> {
             report(directive, name);
-            return value(name, missing, client);
+            return value(name, missing, known);
         });
         if (template.variables().anyMatch(name -> name.startsWith("query.") || name.startsWith("cookie."))) {
             directive.entry().differs("The names in $arg_NAME and $cookie_NAME are case-sensitive.");
@@ -186,8 +187,8 @@ final class LogVariables {
     }
 
     /** Returns one of nginx's own formats as a template. */
-    ValueTemplate expandStandard(String text, ValueTemplate client) {
-        return NginxVariables.outside(translation, translation.top.block(), text, name -> value(name, "-", client));
+    ValueTemplate expandStandard(String text, Map<String, ValueTemplate> known) {
+        return NginxVariables.outside(translation, translation.top.block(), text, name -> value(name, "-", known));
     }
 
     /** Reports how a variable, named in lower case, may differ in this http block. */
@@ -200,17 +201,17 @@ final class LogVariables {
         }
     }
 
-    private Optional<ValueTemplate> value(String name, String missing, ValueTemplate client) {
+    private Optional<ValueTemplate> value(String name, String missing, Map<String, ValueTemplate> known) {
         if (name.startsWith(UPSTREAM_HEADER) && !name.equals(UPSTREAM_HEADER)) {
             String header = name.substring(UPSTREAM_HEADER.length()).replace('_', '-');
             return Optional.of(ValueTemplate.variable("endpoint-header." + header));
         }
         return switch (name) {
             case "server_protocol" -> Optional.of(protocol(missing));
-            case "remote_addr" -> Optional.of(client);
             case "proxy_add_x_forwarded_for" ->
-                Optional.of(forwardedFor(translation.lookups.declared(translation.top.block(), client)));
-            default -> Optional.ofNullable(VARIABLES.get(name));
+                Optional.of(forwardedFor(translation.lookups.declared(
+                        translation.top.block(), Objects.requireNonNull(known.get("remote_addr")))));
+            default -> Optional.ofNullable(known.getOrDefault(name, VARIABLES.get(name)));
         };
     }
 

@@ -123,6 +123,7 @@ final class NginxListeners {
 
     List<NginxListener> translate(List<NginxScope> servers) {
         Map<Address, List<Listen>> sockets = new LinkedHashMap<>();
+        List<NginxDirective> quic = new ArrayList<>();
         for (NginxScope server : servers) {
             List<NginxDirective> listens = server.own("listen");
             var implied = new NginxDirective(
@@ -130,7 +131,8 @@ final class NginxListeners {
             for (NginxDirective listen : listens.isEmpty() ? List.of(implied) : listens) {
                 try {
                     if (listen.args().contains("quic")) {
-                        throw new UntranslatableException(listen, "Headgate has no HTTP/3. Remove any Alt-Svc header.");
+                        quic.add(listen);
+                        continue;
                     }
                     sockets.computeIfAbsent(Address.of(listen).socket(), _ -> new ArrayList<>())
                             .add(new Listen(listen, server));
@@ -147,7 +149,19 @@ final class NginxListeners {
                 listeners.add(listener(address, listens, List.of()));
             }
         });
+        translation.listensForQuic = !quic.isEmpty();
+        quic.forEach(listen -> ResponseFilters.attempt(() -> reportQuic(listen, listeners)));
         return listeners;
+    }
+
+    /** Clients fall back from HTTP/3 to TLS over TCP, if the port has that. */
+    private static void reportQuic(NginxDirective listen, List<NginxListener> listeners) {
+        int port = Address.of(listen).port();
+        if (listeners.stream().anyMatch(listener -> listener.isTls() && listener.port() == port)) {
+            listen.entry().differs("Headgate has no HTTP/3. Clients use TLS over TCP on this port.");
+        } else {
+            listen.entry().unsupported("Headgate has no HTTP/3.");
+        }
     }
 
     /**

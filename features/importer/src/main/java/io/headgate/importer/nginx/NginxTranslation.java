@@ -40,6 +40,10 @@ final class NginxTranslation {
     final NginxAccess access = new NginxAccess();
     final ClearTextRedirects clearTextRedirects = new ClearTextRedirects();
     final RealIp realIp = new RealIp(this);
+
+    /** Set with the listeners, before any route is translated. */
+    boolean listensForQuic;
+
     final PathCaptures captures = new PathCaptures();
     final Lookups lookups;
 
@@ -82,13 +86,19 @@ final class NginxTranslation {
                 .forEach(table -> tables.put(variableOf(table), table));
         top.block()
                 .descendants()
-                .filter(directive ->
-                        !CACHING_OR_LOGGING.matcher(directive.name()).matches())
-                .flatMap(directive ->
-                        directive.args().stream().skip(directive.name().equals("set") ? 1 : 0))
+                .flatMap(NginxTranslation::argumentsRead)
                 .flatMap(argument -> VARIABLE.matcher(argument).results())
                 .forEach(variable -> readVariables.add("$" + variable.group(1).toLowerCase(Locale.ROOT)));
         collectLaterReads(top.block(), /* isServerScript= */ false);
+    }
+
+    private static Stream<String> argumentsRead(NginxDirective directive) {
+        if (directive.name().equals("access_log")) {
+            return directive.option("if").stream();
+        }
+        return CACHING_OR_LOGGING.matcher(directive.name()).matches()
+                ? Stream.empty()
+                : directive.args().stream().skip(directive.name().equals("set") ? 1 : 0);
     }
 
     private void collectLaterReads(NginxDirective block, boolean isServerScript) {

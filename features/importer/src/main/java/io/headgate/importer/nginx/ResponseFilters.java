@@ -151,6 +151,9 @@ final class ResponseFilters {
         }
         ValueTemplate value = headerValue(request, header);
         header.use();
+        if (dropsHttp3Announcement(header)) {
+            return;
+        }
         String section = header.args().size() > 2 ? "response" : "success";
         OutputMap edits = route.map("headers").map(section);
         if (name.equals("etag") || name.equals("last-modified")) {
@@ -199,6 +202,17 @@ final class ResponseFilters {
         }
     }
 
+    /** Reports a header that announces nginx's own HTTP/3, which clients would try in vain. */
+    private boolean dropsHttp3Announcement(NginxDirective header) {
+        boolean announces = headerName(header).equals("alt-svc")
+                && header.arg(1).contains("h3")
+                && request.server.translation.listensForQuic;
+        if (announces) {
+            header.entry().differs("It is left out, because Headgate has no HTTP/3.");
+        }
+        return announces;
+    }
+
     /** The directives of the headers-more module add up: those of the outer blocks apply first. */
     private void moreHeaders(OutputMap route) {
         scope.chain().reversed().stream()
@@ -239,7 +253,7 @@ final class ResponseFilters {
             }
             var header = new NginxDirective(
                     directive.name(), List.of(parts[0].strip(), value), List.of(), directive.entry());
-            if (!ReservedHeaders.isManaged(headerName(header))) {
+            if (!ReservedHeaders.isManaged(headerName(header)) && !dropsHttp3Announcement(header)) {
                 replace(edits, headerName(header), headerValue(request, header));
             }
         }

@@ -47,6 +47,42 @@ final class NginxDeploymentTest {
     }
 
     @Test
+    void http3BesideTlsOnTcpIsADifferenceAndIsNotAnnounced() throws IOException {
+        String source = """
+                server {
+                  listen %d ssl; listen 443 quic; quic_retry on; ssl_certificate a.pem; ssl_certificate_key a.key;
+                  add_header Alt-Svc 'h3=":443"'; add_header X-A b; return 204;
+                }""";
+
+        assertThat(output(source.formatted(443))).contains("x-a: b").doesNotContain("alt-svc");
+        assertThat(reported(source.formatted(443), Verdict.DIFFERS)).contains("listen 443 quic");
+        assertThat(reported(source.formatted(8443), Verdict.UNSUPPORTED)).containsExactly("listen 443 quic");
+    }
+
+    @Test
+    void aLogReadsTheVariablesOfSetUnlessTheyDependOnThePath() throws IOException {
+        String source = """
+                log_format short '$app $status';
+                server {
+                  set $logged 1;
+                  if (%s = probe) { set $logged 0; }
+                  access_log /var/log/a.log short if=$logged;
+                  location /a { set $app shop; return 204; }
+                  location / { return 204; }
+                }""";
+
+        assertThat(output(source.formatted("$http_user_agent")))
+                .contains("if: template: ${map.logged}", "probe: 0", "template: shop ${status}");
+        assertThat(reported(source.formatted("$arg_a"), Verdict.UNSUPPORTED)).hasSize(1);
+    }
+
+    @Test
+    void theCharsetOfFilesDoesNotMatterToAServerWithoutBodies() throws IOException {
+        assertThat(output("server { charset utf-8; source_charset utf-8; return 301 /; }"))
+                .contains("redirect:");
+    }
+
+    @Test
     void aTrustedProxyDoesNotChooseTheHostOfARedirect() throws IOException {
         String redirect = "return 301 https://$host$request_uri; }";
 
@@ -262,7 +298,6 @@ final class NginxDeploymentTest {
             ssi_silent_errors on     | ssi on
             lua_package_path /a      | log_by_lua_file /a
             passenger_root /a        | passenger_enabled on
-            quic_retry on            | listen 443 quic
             geoip_country /a.dat     | add_header X-A $geoip_country_code
             """)
     void theSettingOfAMissingFeatureCountsOnlyIfThatIsUsed(String setting, String use) throws IOException {

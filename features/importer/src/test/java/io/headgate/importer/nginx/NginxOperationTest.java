@@ -95,7 +95,7 @@ final class NginxOperationTest {
     void aFormatReportsAllItsDifferences() throws IOException {
         ImportResult result = imported("""
                 log_format own escape=none '$who $arg_id';
-                server { access_log /logs/a.log own; location / { set $who a; return 204; } }
+                server { access_log /logs/a.log own; location / { if ($http_a) { set $who a; } return 204; } }
                 """);
 
         assertThat(result.findings())

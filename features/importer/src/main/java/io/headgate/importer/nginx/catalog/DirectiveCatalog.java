@@ -47,7 +47,7 @@ public final class DirectiveCatalog {
                     auth_request_set limit_conn_dry_run access_log log_format *_buffering autoindex autoindex_format
                     fancyindex stub_status underscores_in_headers ignore_invalid_headers max_headers sticky
                     http2_max_concurrent_streams proxy_ssl resolver ssl_alpn ssl_handshake_timeout
-                    empty_gif health_check health_check_timeout match
+                    empty_gif health_check health_check_timeout match source_charset
                     """),
             unnecessary("Headgate manages its own threads, and the service manager its process.", """
                     pid daemon master_process worker_* events use multi_accept accept_mutex* lock_file env
@@ -87,12 +87,12 @@ public final class DirectiveCatalog {
                     """),
             unsupported("Headgate does not edit bodies. Do that in the application.", """
                     sub_filter* subs_filter* ssi ssi_* add_before_body add_after_body addition_types xslt_* gunzip
-                    source_charset override_charset charset_map image_filter* mp4 mp4_* flv *_force_ranges
+                    override_charset charset_map image_filter* mp4 mp4_* flv *_force_ranges
                     """),
             unsupported("Headgate does not write files. Use a WebDAV server.", """
                     dav_* create_full_put_path min_delete_depth
                     """),
-            unsupported("Headgate has no HTTP/3. Remove any Alt-Svc header that announces it.", "http3* quic_*"),
+            unnecessary("It only adjusts listen with quic.", "http3* quic_*"),
             unnecessary("Headgate counts the requests of every host and route.", """
                     status_zone vhost_traffic_status_(zone|filter*|histogram_buckets|dump)
                     """),
@@ -144,10 +144,6 @@ public final class DirectiveCatalog {
             new Feature("charset_map", "(source|override)_charset", "no response is converted"),
             new Feature("passenger_(?!enabled)*", "passenger_enabled", "no block turns Passenger on"),
             new Feature("lua_*", "*_by_lua*", "no block has a script"),
-            new Feature(
-                    pattern("http3* quic_*"),
-                    it -> it.name().equals("listen") && it.args().contains("quic"),
-                    "no server listens for QUIC"),
             new Feature(
                     pattern("geoip_*"),
                     it -> it.args().stream().anyMatch(arg -> arg.contains("geoip_"))
