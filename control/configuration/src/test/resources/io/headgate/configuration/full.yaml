@@ -118,6 +118,9 @@ listeners:
     http2: true
     header-underscores: drop
     forwarded-host: ignore
+    error-pages:
+      - { status: [408], body: "<p>Please try again.</p>", content-type: text/html }
+      - { status: [400-599], file: www/50x.html }
     trusted-proxies: ["10.0.0.0/8", "fd00::/8"]
     timeouts: { head: 10s, idle: 60s, body: 30s }
     limits: { connections: 10000, head: 32KiB, headers: 100, request-line: 8KiB, streams: 128 }

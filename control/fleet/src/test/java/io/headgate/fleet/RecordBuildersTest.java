@@ -46,6 +46,7 @@ final class RecordBuildersTest {
             http2: false
             header-underscores: drop
             forwarded-host: ignore
+            error-pages: [{ status: 400, body: bad }]
             trusted-proxies: [127.0.0.0/8]
             proxy-protocol: true
             timeouts: { idle: 7s }

@@ -7,13 +7,16 @@ import io.headgate.http.HostTable;
 import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.route.Listener;
 import io.headgate.proxy.route.PoolShares;
+import io.headgate.proxy.route.RouteAction.Respond;
 import io.headgate.proxy.route.TcpListener;
 import io.headgate.proxy.route.UdpListener;
 import io.headgate.proxy.route.VirtualHost;
 import io.headgate.proxy.tls.ServerTls;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +87,19 @@ final class ListenerCompiler {
                 config.externalPort(),
                 passthrough(config),
                 config.dropsUnderscores(),
-                config.ignoresForwardedHost());
+                config.ignoresForwardedHost(),
+                errorPages(config));
+    }
+
+    private static Map<Integer, Respond> errorPages(ListenerConfig.Http config) {
+        // The statuses of a range share one copy of their page.
+        Map<ListenerConfig.Http.Page, byte[]> bodies = new HashMap<>();
+        Map<Integer, Respond> pages = new HashMap<>();
+        config.errorPages().forEach((status, page) -> {
+            byte[] body = bodies.computeIfAbsent(page, _ -> page.content().getBytes(StandardCharsets.ISO_8859_1));
+            pages.put(status, new Respond(status, page.contentType(), body));
+        });
+        return pages;
     }
 
     private @Nullable TcpListener passthrough(ListenerConfig.Http config) {

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -121,6 +122,7 @@ public sealed interface ListenerConfig {
      * @param proxyProtocol whether trusted peers begin with a PROXY header, which names the client
      * @param dropsUnderscores whether only request headers whose names are letters, digits and hyphens are kept
      * @param ignoresForwardedHost whether the host that a trusted proxy reports is only passed on, and not used
+     * @param errorPages by status, the bodies of errors for requests that have no route or cannot be read
      * @param externalPort the port that clients connect to, if something translates it to that of {@code bind}; else
      *     0. Redirects to HTTPS and {@code ${port}} use it, and endpoints get it in {@code X-Forwarded-Port}. Has no
      *     YAML key.
@@ -134,6 +136,7 @@ public sealed interface ListenerConfig {
             boolean http2,
             boolean dropsUnderscores,
             boolean ignoresForwardedHost,
+            Map<Integer, Page> errorPages,
             List<CidrBlock> trustedProxies,
             boolean proxyProtocol,
             Timeouts timeouts,
@@ -143,6 +146,7 @@ public sealed interface ListenerConfig {
         public static final boolean DEFAULT_HTTP2 = true;
 
         public Http {
+            errorPages = Map.copyOf(errorPages);
             trustedProxies = List.copyOf(trustedProxies);
             if (proxyProtocol && trustedProxies.isEmpty()) {
                 throw new IllegalArgumentException("trustedProxies: none (expected: at least one with proxyProtocol)");
@@ -151,6 +155,9 @@ public sealed interface ListenerConfig {
                 EndpointAddress.PORT.check("externalPort", externalPort);
             }
         }
+
+        /** An error page. Its bytes are Latin-1 text, so that equal pages are equal. */
+        public record Page(String contentType, String content) {}
 
         /** Returns a builder with the defaults of the configuration file. */
         public static Builder builder(SourcePosition source, String name, InetSocketAddress bind, Transport transport) {
@@ -164,6 +171,7 @@ public sealed interface ListenerConfig {
                     .http2(http2)
                     .dropsUnderscores(dropsUnderscores)
                     .ignoresForwardedHost(ignoresForwardedHost)
+                    .errorPages(errorPages)
                     .trustedProxies(trustedProxies)
                     .proxyProtocol(proxyProtocol)
                     .timeouts(timeouts)
@@ -242,6 +250,7 @@ public sealed interface ListenerConfig {
             private boolean http2 = DEFAULT_HTTP2;
             private boolean dropsUnderscores;
             private boolean ignoresForwardedHost;
+            private Map<Integer, Page> errorPages = Map.of();
             private List<CidrBlock> trustedProxies = List.of();
             private boolean proxyProtocol;
             private Timeouts timeouts = Timeouts.DEFAULT;
@@ -277,6 +286,11 @@ public sealed interface ListenerConfig {
 
             public Builder ignoresForwardedHost(boolean ignoresForwardedHost) {
                 this.ignoresForwardedHost = ignoresForwardedHost;
+                return this;
+            }
+
+            public Builder errorPages(Map<Integer, Page> errorPages) {
+                this.errorPages = errorPages;
                 return this;
             }
 
@@ -320,6 +334,7 @@ public sealed interface ListenerConfig {
                         http2,
                         dropsUnderscores,
                         ignoresForwardedHost,
+                        errorPages,
                         trustedProxies,
                         proxyProtocol,
                         timeouts,

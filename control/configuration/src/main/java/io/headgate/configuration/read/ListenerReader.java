@@ -2,6 +2,7 @@ package io.headgate.configuration.read;
 
 import io.headgate.configuration.filter.access.AccessFilterType;
 import io.headgate.configuration.filter.access.AccessPolicy;
+import io.headgate.configuration.filter.errorpages.ListenerErrorPages;
 import io.headgate.configuration.model.CidrBlock;
 import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.configuration.model.HostPattern;
@@ -168,6 +169,8 @@ public final class ListenerReader {
         var trustedProxies = trustedProxies(section, socket);
         var forwardedHost =
                 section.read("forwarded-host", "use", value -> value.oneOf(List.of("use", "ignore"), word -> word));
+        Map<Integer, ListenerConfig.Http.Page> errorPages =
+                section.read("error-pages", Map.of(), value -> ListenerErrorPages.read(value, files::exposedFile));
         var proxyProtocol = proxyProtocol(section);
         var timeouts = section.object("timeouts", ListenerReader::timeouts);
         var limits = section.object("limits", ListenerReader::limits);
@@ -179,6 +182,7 @@ public final class ListenerReader {
                 .http2(http2)
                 .dropsUnderscores(underscores.equals("drop"))
                 .ignoresForwardedHost(forwardedHost.equals("ignore"))
+                .errorPages(errorPages)
                 .trustedProxies(trustedProxies)
                 .proxyProtocol(proxyProtocol && !trustedProxies.isEmpty())
                 .timeouts(timeouts)
@@ -396,7 +400,8 @@ public final class ListenerReader {
                 "redirect-to-https",
                 "http2",
                 "header-underscores",
-                "forwarded-host");
+                "forwarded-host",
+                "error-pages");
         onlyWith(section, protocol, "rate-limit", "domains", "client-ca");
     }
 

@@ -61,7 +61,8 @@ final class RateLimitListenerReader {
                 "redirect-to-https",
                 "http2",
                 "header-underscores",
-                "forwarded-host");
+                "forwarded-host",
+                "error-pages");
         ListenerReader.onlyWith(section, protocol, "http, https or tcp", "proxy-protocol", "timeouts");
         boolean hasTls = section.has("certificates");
         RateLimitTls tls = tls(section);

@@ -47,6 +47,7 @@ public final class RouteTestbed implements AutoCloseable {
     private final StubBackend shadow = endpoint("shadow", mirrored);
     private final StubBackend stuck = endpoint("stuck", mirrored);
     private long revision;
+    private String listenerKeys = "";
 
     public RouteTestbed(Version version) throws Exception {
         this.version = version;
@@ -102,6 +103,11 @@ public final class RouteTestbed implements AutoCloseable {
             """, "east");
     }
 
+    /** Gives the listener further keys from the next {@link #serve} on. */
+    public void configureListener(String keys) {
+        listenerKeys = keys;
+    }
+
     public Proxy proxy() {
         return proxy;
     }
@@ -119,6 +125,7 @@ public final class RouteTestbed implements AutoCloseable {
                   stuck: { limits: { connections: 2000, requests: 2000 }, endpoints: ["127.0.0.1:%d"] }
                   down: { endpoints: ["127.0.0.1:%d"] }
                 """.formatted(port, app.port(), shadow.port(), stuck.port(), FreePorts.next());
+        text = text.replace("\npools:\n", "\n" + listenerKeys.indent(4) + "pools:\n");
         text += morePools + topLevel + "hosts:\n  localhost:\n";
         ConfigResult result = ConfigReader.read("front.yaml", text + host.indent(4));
         if (!(result instanceof ConfigResult.Valid valid)) {

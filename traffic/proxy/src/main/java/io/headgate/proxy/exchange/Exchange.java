@@ -374,7 +374,7 @@ public final class Exchange {
     void reply(LocalResponse original) {
         FilteredRequest request = filtered;
         if (request == null) {
-            send(original);
+            send(route == null ? workerListener().listener().withErrorPage(original) : original);
             return;
         }
         if (downstream.hasInputEnded()) {

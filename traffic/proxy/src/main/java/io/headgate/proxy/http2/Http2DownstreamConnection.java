@@ -279,7 +279,7 @@ public final class Http2DownstreamConnection implements Http2Connection.Role, Pr
     private void reject(Http2DownstreamStream stream, HeadError error) {
         listener.stats().refusedHead(error);
         worker.logUnreadable(listener.listener(), client, "HTTP/2", error.status(), error.code(), new byte[0], 0);
-        stream.local(LocalResponse.error(error.status(), error.code()));
+        stream.local(listener.listener().withErrorPage(LocalResponse.error(error.status(), error.code())));
     }
 
     @Override

@@ -353,7 +353,7 @@ public final class Http2DownstreamStream extends Http2Stream implements Downstre
         } else if (!responseStarted) {
             parent.listener().stats().bodyTimeouts++;
             exchange.cancel("body-timeout", 408);
-            local(LocalResponse.error(408, "body-timeout"));
+            local(parent.listener().listener().withErrorPage(LocalResponse.error(408, "body-timeout")));
         }
     }
 }

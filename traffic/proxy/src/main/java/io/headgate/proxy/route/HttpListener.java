@@ -3,6 +3,7 @@ package io.headgate.proxy.route;
 import io.headgate.http.HeadLimits;
 import io.headgate.http.HostTable;
 import io.headgate.proxy.message.CidrSet;
+import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.message.RequestOrigin;
 import io.headgate.proxy.tls.HostTls;
 import io.headgate.proxy.tls.ServerNameTable;
@@ -11,6 +12,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param passthrough relays the connections for the SNI names that {@code tls} passes through; null if there are none
  * @param dropsUnderscores whether only request headers whose names are letters, digits and hyphens are kept
  * @param ignoresForwardedHost whether the host that a trusted proxy reports is only passed on, and not used
+ * @param errorPages by status, the bodies of errors for requests that have no route or cannot be read
  */
 public record HttpListener(
         String name,
@@ -48,13 +51,15 @@ public record HttpListener(
         int externalPort,
         @Nullable TcpListener passthrough,
         boolean dropsUnderscores,
-        boolean ignoresForwardedHost)
+        boolean ignoresForwardedHost,
+        Map<Integer, RouteAction.Respond> errorPages)
         implements Listener {
 
     public HttpListener {
         Objects.requireNonNull(name);
         Objects.requireNonNull(bind);
         Objects.requireNonNull(hosts);
+        errorPages = Map.copyOf(errorPages);
         if (maxConnections < 1) {
             throw new IllegalArgumentException("maxConnections: " + maxConnections + " (expected: 1..)");
         }
@@ -92,7 +97,14 @@ public record HttpListener(
                 /* externalPort= */ 0,
                 /* passthrough= */ null,
                 /* dropsUnderscores= */ false,
-                /* ignoresForwardedHost= */ false);
+                /* ignoresForwardedHost= */ false,
+                /* errorPages= */ Map.of());
+    }
+
+    /** Returns the response to a request that has no route or cannot be read, with the page for its status, if any. */
+    public LocalResponse withErrorPage(LocalResponse response) {
+        RouteAction.Respond page = errorPages.isEmpty() ? null : errorPages.get(response.status());
+        return page == null ? response : response.withBody(page.contentType(), page.body());
     }
 
     /** Returns the origin for the requests of one connection. */

@@ -645,7 +645,8 @@ public final class ProxyWorker {
         }
         AccessLogWriter log = accessLog;
         if (log != null) {
-            log.unreadable(listener, client, protocol, LocalResponse.error(status, reason), received, length);
+            LocalResponse response = listener.withErrorPage(LocalResponse.error(status, reason));
+            log.unreadable(listener, client, protocol, response, received, length);
         }
     }
 

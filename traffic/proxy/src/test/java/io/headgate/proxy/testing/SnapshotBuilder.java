@@ -294,7 +294,8 @@ public final class SnapshotBuilder {
                 /* externalPort= */ 0,
                 /* passthrough= */ null,
                 dropsUnderscores,
-                /* ignoresForwardedHost= */ false);
+                /* ignoresForwardedHost= */ false,
+                /* errorPages= */ Map.of());
         return new ProxySnapshot(/* revision= */ 1, List.of(listener), List.of(pool));
     }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads one entry of {@code error-pages}. */
 final class ErrorPagesReader {
     /** Pages are kept in memory. */
-    private static final long MAX_FILE_BYTES = 1 << 20;
+    static final long MAX_FILE_BYTES = 1 << 20;
 
     private static final IntRange REPLACED = new IntRange(300, 599);
     private static final IntRange SENT = new IntRange(200, 599);
@@ -47,15 +47,14 @@ final class ErrorPagesReader {
             return null;
         }
         if (kind.equals("file")) {
-            return section.read("file", value -> file(value, type, scope));
+            return section.read("file", value -> file(value, type, scope.exposedFile(value, MAX_FILE_BYTES)));
         }
         section.conflict("content-type", "applies only to file, and this entry has internal-redirect");
         RedirectTargetConfig target = section.read(kind, value -> RedirectTargetConfig.read(value, scope));
         return target == null ? null : new Page.Redirect(target);
     }
 
-    private static @Nullable Page file(YamlValue value, @Nullable String type, RouteScope scope) {
-        byte[] content = scope.exposedFile(value, MAX_FILE_BYTES);
+    static Page.@Nullable File file(YamlValue value, @Nullable String type, byte @Nullable [] content) {
         String name = content == null ? null : value.text(TextRule.FILE);
         return content == null || name == null
                 ? null
@@ -70,7 +69,7 @@ final class ErrorPagesReader {
         return name.endsWith(".txt") ? "text/plain; charset=utf-8" : "text/html";
     }
 
-    private static @Nullable Set<Integer> statuses(YamlValue value) {
+    static @Nullable Set<Integer> statuses(YamlValue value) {
         if (value.isScalar()) {
             return range(value);
         }

@@ -57,6 +57,23 @@ final class ErrorPagesTest {
     }
 
     @Test
+    void aListenersPagesReplaceOnlyErrorsWithoutARouteOrAReadableRequest(@TempDir Path directory) throws Exception {
+        bed.configureListener("""
+                limits: { request-line: 1KiB }
+                error-pages: [{ status: 404, body: où }, { status: 400-599, file: "%s" }]
+                """.formatted(Files.writeString(directory.resolve("bad.json"), "{}")));
+        bed.serve("routes: [{ match: { path: /down }, pool: down }, { match: { path: /app }, pool: app }]");
+
+        assertThat(summary(bed.get("/none"))).isEqualTo("404 où");
+        assertThat(summary(bed.send("HEAD", "/none", BodyPublishers.noBody()))).isEqualTo("404 ");
+        HttpResponse<String> tooLong = bed.get("/app?" + "a".repeat(2_000));
+        assertThat(summary(tooLong)).isEqualTo("414 {}");
+        assertThat(tooLong.headers().allValues("content-type")).containsExactly("application/json");
+        assertThat(summary(bed.get("/down"))).endsWith("connect-failure");
+        assertThat(summary(bed.get("/app", "x-status", "404"))).isEqualTo("404 app GET /app");
+    }
+
+    @Test
     void aPageFromAnotherRouteIsFetchedByAnUnconditionalGetAndKeepsTheStatus() throws Exception {
         bed.serve("""
                 routes:
