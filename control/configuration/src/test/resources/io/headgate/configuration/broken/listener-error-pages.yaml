@@ -11,3 +11,8 @@ hosts:
 pools:
   api:
     endpoints: ["127.0.0.1:9000"]
+#> 5:19 listeners.web.error-pages[0].status: 301 (expected: statuses in 400..599)
+#> 6:9 listeners.web.error-pages[1]: a required key is missing (expected: one of file, body)
+#> 6:24 listeners.web.error-pages[1].internal-redirect: unknown key (expected: status, content-type, file, body)
+#> 7:43 listeners.web.error-pages[2].body: cannot be combined with file (expected: only one of file, body)
+#> 8:59 listeners.db.error-pages: requires protocol http or https, but this listener has protocol tcp

@@ -6,6 +6,7 @@ import io.headgate.importer.haproxy.syntax.HaproxySection;
 import io.headgate.importer.haproxy.syntax.KeywordOptions;
 import io.headgate.importer.output.AcceptedValues;
 import java.net.InetAddress;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ record BindAddress(HaproxyDirective line, String bind, int port, KeywordOptions 
     /** Each port of a range becomes a listener. */
     private static final int MAX_PORTS_IN_RANGE = 1_024;
 
+    private static final Pattern QUIC = Pattern.compile("quic[46]?@.*:([0-9]+)");
     private static final Pattern PORTS = Pattern.compile("([1-9][0-9]{0,4})(?:-([0-9]{1,5}))?");
     static final Pattern WITH_VALUE = Pattern.compile("alpn|backlog|ca-.*|ciphers|ciphersuites|crl-file|crt.*"
             + "|curves|default-crt|ecdhe|[gu]id|group|id|interface|level|maxconn|mode|mss|name|namespace|nice|npn"
@@ -54,9 +56,12 @@ record BindAddress(HaproxyDirective line, String bind, int port, KeywordOptions 
             }
             line.entry().translated();
             for (String address : line.word(1).split(",", -1)) {
-                parse(address, line, options).forEach(bind -> addresses.putIfAbsent(bind.bind(), bind));
+                if (!QUIC.matcher(address).matches()) {
+                    parse(address, line, options).forEach(bind -> addresses.putIfAbsent(bind.bind(), bind));
+                }
             }
         }
+        frontend.all("bind").forEach(line -> reportQuic(line, addresses.values()));
         Set<String> binds = addresses.keySet();
         return addresses.values().stream()
                 .filter(address -> !address.isWildcard("0.0.0.0")
@@ -65,6 +70,26 @@ record BindAddress(HaproxyDirective line, String bind, int port, KeywordOptions 
                         ? new BindAddress(address.line, ":" + address.port, address.port, address.options)
                         : address)
                 .toList();
+    }
+
+    /** Returns whether a frontend listens for HTTP/3. */
+    static boolean hasQuic(HaproxySection frontend) {
+        return frontend.all("bind").stream()
+                .anyMatch(line -> QUIC.matcher(line.word(1)).find());
+    }
+
+    private static void reportQuic(HaproxyDirective line, Collection<BindAddress> others) {
+        for (String address : line.word(1).split(",", -1)) {
+            Matcher quic = QUIC.matcher(address);
+            if (!quic.matches()) {
+                continue;
+            }
+            if (others.stream().anyMatch(other -> other.isTls() && other.bind().endsWith(":" + quic.group(1)))) {
+                line.entry().differs("Headgate has no HTTP/3. Clients use HTTP/2 or HTTP/1.1 on the same TCP port.");
+            } else {
+                line.entry().unsupported("Headgate has no HTTP/3. Give the frontend a bind with ssl on this TCP port.");
+            }
+        }
     }
 
     private boolean isWildcard(String host) {

@@ -160,7 +160,7 @@ final class FrontendTranslator {
             entry.unsupported("It is left out, because another listener has this port on all addresses.");
             return List.of();
         }
-        entry.differs("It shares the listener for all addresses, with that one's timeouts and limits.");
+        entry.differs("It shares the listener for all addresses, with that one's timeouts, limits and pages.");
         RequestBranch start = start(single);
         start.facts()
                 .require(AclCondition.test(Subject.VARIABLE, "local-address", List.of(AclPattern.exactly(address))));
@@ -184,8 +184,9 @@ final class FrontendTranslator {
                 .flatMap(ProxyRule::wordsRead)
                 .toList();
         // Otherwise the default backend may get other protocols, such as TLS that passes through.
-        boolean hasOnlyHttp =
-                address.port() == 80 || rules.getLast().action().word(1).isEmpty();
+        boolean hasOnlyHttp = address.port() == 80
+                || (address.port() == 443 && address.isTls())
+                || rules.getLast().action().word(1).isEmpty();
         if (hasOnlyHttp
                 && tested.stream().anyMatch(HTTP_FETCH.asMatchPredicate())
                 && tested.stream().noneMatch(CONTENT_FETCH.asPredicate())) {
@@ -217,6 +218,7 @@ final class FrontendTranslator {
         putTimeout(listener, "idle", frontend.timeout("http-keep-alive").or(() -> head));
         putTimeout(listener, "body", frontend.timeout("client"));
         headLimits(listener);
+        replies.addListenerPages(start, listener);
         frontend.use("option http-restrict-req-hdr-names").ifPresent(line -> {
             if (!line.word(2).equals("preserve")) {
                 listener.put("header-underscores", "drop");

@@ -153,7 +153,7 @@ final class HaproxyVerdicts {
     }
 
     /** Checks the content, because a custom page often replaces the stock one under the same name. */
-    private static boolean isCustomPageForBadRequests(HaproxyDirective line, HaproxyFile file) {
+    static boolean isCustomPageForBadRequests(HaproxyDirective line, HaproxyFile file) {
         return line.is("errorfile")
                 && line.words().size() == 3
                 && line.word(1).matches("400|408|413|414|431")

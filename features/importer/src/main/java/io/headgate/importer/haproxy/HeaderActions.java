@@ -49,6 +49,10 @@ record HeaderActions(ProxyRule rule, SampleExpressions samples) {
     private static final Pattern REMOVES_PORT =
             Pattern.compile("\\^?\\((\\.|\\[\\^:])[*+]\\??\\):(\\.|\\[0-9]|\\\\d)[*+]\\$?");
 
+    /** An entry of {@code Alt-Svc} for HTTP/3 or one of its drafts, with the comma before it. */
+    private static final Pattern HTTP3_SERVICE =
+            Pattern.compile("(?:^|,)\\s*+(?:h3[\\w-]*|quic)=(?:[^,\"]++|\"[^\"]*+\")*+");
+
     /** A reference to a group, an escaped character, or other text of a replacement. */
     private static final Pattern REPLACEMENT_PART = Pattern.compile("\\\\([0-9])|\\\\(.)|[^\\\\]+");
 
@@ -106,7 +110,25 @@ record HeaderActions(ProxyRule rule, SampleExpressions samples) {
         if (action.word(0).startsWith("replace-")) {
             return replacement(name);
         }
+        if (rule.isForResponse()
+                && name.equals("alt-svc")
+                && HTTP3_SERVICE.matcher(action.word(2)).find()
+                && samples.file().sections("frontend", "listen").stream().anyMatch(BindAddress::hasQuic)) {
+            return withoutHttp3(name);
+        }
         return assignment(name, action.word(2));
+    }
+
+    private Optional<RuleEffect> withoutHttp3(String name) {
+        HaproxyDirective action = rule.action();
+        action.entry().differs("HTTP/3 is not announced, because Headgate does not serve it.");
+        String others = HTTP3_SERVICE.matcher(action.word(2)).replaceAll("").replaceFirst("^\\s*,", "");
+        if (!others.isBlank()) {
+            return assignment(name, others);
+        }
+        return action.is("add-header")
+                ? Optional.empty()
+                : Optional.of(RuleEffect.harmless(taken -> edits(taken).remove(name)));
     }
 
     private Optional<RuleEffect> assignment(String name, String format) {

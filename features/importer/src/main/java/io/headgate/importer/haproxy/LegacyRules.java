@@ -2,7 +2,9 @@ package io.headgate.importer.haproxy;
 
 import io.headgate.importer.haproxy.syntax.HaproxyDirective;
 import io.headgate.importer.haproxy.syntax.HaproxySection;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,6 +30,9 @@ final class LegacyRules {
     /** Matches an expression for a header: its name, and an expression for the value that allows for the space. */
     private static final Pattern HEADER_VALUE =
             Pattern.compile("\\^([\\w-]+):(?:(?: |\\\\s)[*+?]?|$|(?=\\(?\\.\\*))(.*)");
+
+    private static final Pattern NAME_AND_VALUE = Pattern.compile("\\^([\\w-]+):(?: [*?]?)?\\(\\.\\*\\)\\$?");
+    private static final Pattern NEW_NAME = Pattern.compile("([\\w-]+): ?\\\\1");
 
     private static final Pattern HEADER_IN_GROUP = Pattern.compile("\\^\\(([\\w-]+): ?\\.\\*\\)\\$?");
 
@@ -62,14 +67,57 @@ final class LegacyRules {
         return Stream.of(keywords)
                 .flatMap(keyword -> section.directives().stream()
                         .filter(line -> keyword.matcher(line.word(0)).matches()))
-                .flatMap(line -> action(line).stream()
-                        .map(action -> new ProxyRule(
+                .flatMap(line -> action(line)
+                        .map(action -> Stream.of(rule(
                                 section,
                                 line,
                                 ruleSet,
-                                new HaproxyDirective(action, line.entry()),
+                                action,
                                 line.wordsFrom(line.word(0).endsWith("rep") ? 3 : 2))))
+                        .orElseGet(() -> renaming(section, line, ruleSet)))
                 .toList();
+    }
+
+    private static ProxyRule rule(
+            HaproxySection section,
+            HaproxyDirective line,
+            String ruleSet,
+            List<String> action,
+            List<String> condition) {
+        return new ProxyRule(section, line, ruleSet, new HaproxyDirective(action, line.entry()), condition);
+    }
+
+    /** Returns the two rules for a line such as {@code reqirep ^A:(.*) B:\1}, or none for another. */
+    private static Stream<ProxyRule> renaming(HaproxySection section, HaproxyDirective line, String ruleSet) {
+        if (!line.word(0).matches("reqi?rep")
+                || (line.words().size() > 3 && !line.word(3).equals("if"))) {
+            return Stream.empty();
+        }
+        Matcher from = NAME_AND_VALUE.matcher(line.word(1));
+        Matcher to = NEW_NAME.matcher(line.word(2));
+        if (!from.matches() || !to.matches()) {
+            return Stream.empty();
+        }
+        String source = from.group(1).toLowerCase(Locale.ROOT);
+        String target = to.group(1).toLowerCase(Locale.ROOT);
+        List<String> isPresent = List.of("{", "req.fhdr(" + source + ")", "-m", "found", "}");
+        List<String> condition = new ArrayList<>(List.of("if"));
+        condition.addAll(isPresent);
+        for (String word : line.wordsFrom(4)) {
+            condition.add(word);
+            if (word.matches("(?i)or|\\|\\|")) {
+                condition.addAll(isPresent);
+            }
+        }
+        ProxyRule removal = rule(section, line, ruleSet, List.of("del-header", source), line.wordsFrom(3));
+        // The removal tests the condition again, after the addition.
+        if (!HeaderActions.isEditableHeader(source)
+                || !HeaderActions.isEditableHeader(target)
+                || removal.headersRead().contains(target)) {
+            return Stream.empty();
+        }
+        List<String> addition = List.of("add-header", target, "%[req.fhdr(" + source + ")]");
+        return Stream.of(rule(section, line, ruleSet, addition, condition), removal);
     }
 
     /** Returns the current action that has the effect of a directive, if there is one. */

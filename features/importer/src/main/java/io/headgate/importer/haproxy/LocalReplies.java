@@ -40,6 +40,9 @@ final class LocalReplies {
     /** The statuses with which Headgate reports that it has no response of an endpoint to send. */
     private static final List<Integer> GATEWAY_ERRORS = List.of(500, 502, 503, 504);
 
+    /** The statuses for requests that cannot be read. */
+    private static final List<Integer> REQUEST_ERRORS = List.of(400, 408, 414, 431);
+
     private record Reply(OutputMap action, Map<String, ValueTemplate> headers) {
         static Reply of(int status) {
             return new Reply(OutputMap.of("respond", OutputMap.of("status", status)), new LinkedHashMap<>());
@@ -195,11 +198,19 @@ final class LocalReplies {
 
     /** Returns the response that replaces an error of this status, unless it is HAProxy's own. */
     private Optional<Reply> errorPage(RequestBranch branch, int status) {
+        return errorDirective(branch, status).flatMap(line -> cachedPage(branch, line, status));
+    }
+
+    private Optional<Reply> cachedPage(RequestBranch branch, HaproxyDirective line, int status) {
+        return pages.computeIfAbsent(line, _ -> page(branch, line, status));
+    }
+
+    private Optional<HaproxyDirective> errorDirective(RequestBranch branch, int status) {
         for (HaproxySection section : branch.sections()) {
             for (HaproxyDirective line : errorDirectives.computeIfAbsent(section, LocalReplies::errorDirectives)) {
                 Optional<HaproxyDirective> page = pageDirective(line, String.valueOf(status));
                 if (page.isPresent()) {
-                    return pages.computeIfAbsent(page.get(), found -> page(branch, found, status));
+                    return page;
                 }
             }
         }
@@ -251,6 +262,7 @@ final class LocalReplies {
         if (name.equals("/dev/null")
                 || text.filter(String::isBlank).isPresent()
                 || (STOCK_PAGE.matcher(name).matches()
+                        && !HaproxyVerdicts.isCustomPageForBadRequests(line, file)
                         && (text.isEmpty() || STOCK_BODY.matcher(body).matches()))) {
             return Optional.empty();
         }
@@ -259,7 +271,10 @@ final class LocalReplies {
             line.entry()
                     .differs("It is not a text file on this machine. Save its body, without the status line"
                             + " and the headers, as "
-                            + page + ". If its status is not " + status + ", set the page's as.");
+                            + page + "."
+                            + (REQUEST_ERRORS.contains(status)
+                                    ? ""
+                                    : " If its status is not " + status + ", set the page's as."));
             return Optional.of(Reply.of(status).withFile(page));
         }
         Matcher statusLine = STATUS_LINE.matcher(head.getFirst());
@@ -303,6 +318,41 @@ final class LocalReplies {
         for (int status : GATEWAY_ERRORS) {
             errorPage(branch, status).ifPresent(reply -> route.add("error-pages", replacing(status, reply)));
         }
+    }
+
+    /** Adds the {@code error-pages} of a listener, for requests that cannot be read. */
+    void addListenerPages(RequestBranch start, OutputMap listener) {
+        for (int status : REQUEST_ERRORS) {
+            errorDirective(start, status)
+                    .flatMap(line ->
+                            cachedPage(start, line, status).flatMap(reply -> listenerPage(status, reply, line.entry())))
+                    .ifPresent(page -> listener.add("error-pages", page));
+        }
+    }
+
+    private static Optional<OutputMap> listenerPage(int status, Reply reply, Ledger.Entry entry) {
+        OutputMap action = reply.action().copy();
+        OutputMap inFile = action.get("error-pages") instanceof List<?> list && list.getFirst() instanceof OutputMap own
+                ? own
+                : null;
+        OutputMap content = inFile == null ? action.map("respond") : inFile;
+        Object body = Objects.requireNonNullElse(content.get("body"), "");
+        if (action.has("redirect") || reply.headers().containsKey("location") || body instanceof OutputMap) {
+            entry.unsupported("A request that cannot be read can get only a fixed page, and no redirect.");
+            return Optional.empty();
+        }
+        entry.differs("Headgate also sends it for a malformed or late head, where HAProxy 3.0 sends its own page.");
+        if (!Objects.equals(content.get(content.has("as") ? "as" : "status"), (long) status)) {
+            entry.differs("A request that cannot be read gets the page with the status " + status + ".");
+        }
+        if (!reply.headers().isEmpty()) {
+            entry.differs("A request that cannot be read gets the page without "
+                    + String.join(", ", reply.headers().keySet()) + ".");
+        }
+        OutputMap page = OutputMap.of("status", status);
+        Optional.ofNullable(content.get("content-type")).ifPresent(type -> page.put("content-type", type));
+        return Optional.of(
+                inFile == null ? page.put("body", body) : page.put("file", Objects.requireNonNull(inFile.get("file"))));
     }
 
     /** Returns the entry of {@code error-pages} that replaces a limit's 429 with the page of a rule, if it has one. */

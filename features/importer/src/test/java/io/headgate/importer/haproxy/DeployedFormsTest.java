@@ -31,6 +31,9 @@ final class DeployedFormsTest {
     errorfile 503 /absent/down.http                     | error-pages: [{ status: 503, file: /absent/down.html }]
     errorfile 403 /absent/no; http-request deny if METH_PUT | error-pages: [{ status: 403, file: /absent/no.body }]
     http-request return file /absent/a.txt if METH_PUT  | file: /absent/a.txt, as: 200
+    errorfile 408 /absent/late.http                     | error-pages: [{ status: 408, file: /absent/late.html }]
+    http-error status 431 content-type a/b string big   | error-pages: [{ status: 431, content-type: a/b, body: big }]
+    reqirep ^A:(.*)$ B:\\1                              | add: { b: { template: "${header.a}" } }
     errorfile 503 /dev/null                             | pool: app
     http-request return status 204 string a if METH_PUT | respond: { status: 204 }
     bind :443 ssl crt /absent/certs/                    | protocol: https
@@ -152,15 +155,30 @@ final class DeployedFormsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"Your browser sent an invalid request., DIFFERS", "Call us., UNSUPPORTED"})
-    void aPageForBadRequestsIsJudgedByItsContent(String text, Verdict verdict) throws IOException {
+    @CsvSource({"400, Cache-Control: no-cache, without cache-control.", "200, Connection: close, the status 400."})
+    void aPageForBadRequestsGoesToTheListener(int status, String header, String difference) throws IOException {
         Files.writeString(
-                Files.createDirectory(directory.resolve("errors")).resolve("400.http"),
-                "HTTP/1.0 400 Bad\r\n\r\n<html><body><h1>400 Bad request</h1>\n" + text + "\n</body></html>\n");
+                directory.resolve("bad.http"),
+                "HTTP/1.0 " + status + " Bad\r\nContent-Type: a/b\r\n" + header + "\r\n\r\nsorry");
 
-        assertThat(ImportedProxy.listen(directory, "errorfile 400 errors/400.http")
-                        .reported(verdict))
-                .contains("errorfile 400 errors/400.http");
+        ImportedProxy imported = ImportedProxy.listen(directory, "errorfile 400 bad.http");
+
+        assertThat(imported.complete().replace("\"", ""))
+                .contains("error-pages: [{ status: 400, content-type: a/b, body: sorry }]");
+        assertThat(imported.result().findings())
+                .anyMatch(finding -> finding.message().endsWith(difference));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"':443 ssl crt a.pem', DIFFERS", "':8443 ssl crt a.pem', UNSUPPORTED", "':443', UNSUPPORTED"})
+    void aQuicBindNeedsTlsOnTheSameTcpPortAndIsNotAnnounced(String tcp, Verdict verdict) throws IOException {
+        ImportedProxy imported = ImportedProxy.listen(
+                directory,
+                "bind quic4@:443 ssl crt a.pem; bind " + tcp + "; http-response add-header Alt-Svc 'h3=\":443\"';"
+                        + " http-response add-header Alt-Svc 'quic=\":443\";v=\"46,43\",h2=\":444\",h3-29=\":443\"'");
+
+        assertThat(imported.reported(verdict)).contains("bind quic4@:443 ssl crt a.pem");
+        assertThat(imported.output()).contains("h2=").doesNotContain("h3", "quic=", "46,43", ",h2");
     }
 
     @Test
@@ -177,12 +195,12 @@ final class DeployedFormsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"80, true", "443, false"})
-    void aFrontendWithoutAModeParsesHttpIfItsRulesNeedIt(int port, boolean parses) throws IOException {
+    @CsvSource({"80, true", "443, false", "443 ssl crt a.pem, true", "993 ssl crt a.pem, false"})
+    void aFrontendWithoutAModeParsesHttpIfItsRulesNeedIt(String port, boolean parses) throws IOException {
         ImportedProxy imported = ImportedProxy.of(directory, """
             defaults
             listen app
-              bind :%d
+              bind :%s
               use_backend b if { hdr(host) b.test }
               server a a:80
             backend b

@@ -551,7 +551,7 @@ final class HaproxyImporterTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "errorfile 400 /custom.http",
+                "http-error status 400 content-type a/b lf-string %[src]",
                 "errorloc 408 /late",
                 "rspirep ^Server:\\ a X-Server:\\ a",
                 "server a a:80 agent-check",

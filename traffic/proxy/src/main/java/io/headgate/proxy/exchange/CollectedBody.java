@@ -177,7 +177,7 @@ final class CollectedBody extends TimerWheel.Timer {
 
     @Override
     public void expired(long nowNanos) {
-        exchange.reply(LocalResponse.error(408, "body-timeout"));
+        exchange.reply(exchange.workerListener().listener().withErrorPage(LocalResponse.error(408, "body-timeout")));
     }
 
     /** Detaches from the exchange, and frees the body unless the handler has it. */

@@ -791,7 +791,7 @@ public final class RequestForwarder extends TimerWheel.Timer
 
     void bodyTimedOut() {
         exchange.workerListener().stats().bodyTimeouts++;
-        giveUp(LocalResponse.error(408, "body-timeout"));
+        giveUp(exchange.workerListener().listener().withErrorPage(LocalResponse.error(408, "body-timeout")));
     }
 
     /** Ends the exchange, and its attempt if there is one, for a fault that is not the endpoint's. */
