@@ -546,7 +546,7 @@ public final class Http1Downstream extends ChannelInboundHandlerAdapter
             // A head that was rejected has no route whose edits would apply.
             HeaderEdits edits =
                     state == State.HEAD ? HeaderEdits.NONE : exchange().responseEdits();
-            local(unreadable(error.status(), error.code()), edits);
+            local(withPage(LocalResponse.error(error.status(), error.code(), /* close= */ true)), edits);
         }
     }
 
@@ -915,7 +915,7 @@ public final class Http1Downstream extends ChannelInboundHandlerAdapter
                     close();
                 } else {
                     keepAlive = false;
-                    local(unreadable(408, "body-timeout"));
+                    local(withPage(LocalResponse.error(408, "body-timeout", /* close= */ true)));
                 }
             }
             case WAITING, TUNNEL, LINGERING -> writesStalled(nowNanos);
@@ -930,11 +930,11 @@ public final class Http1Downstream extends ChannelInboundHandlerAdapter
         http11 = true;
         worker.logUnreadable(listener.listener(), client, "HTTP/1.1", 408, "head-timeout", head, head.length);
         headRequest = false;
-        local(unreadable(408, "head-timeout"), HeaderEdits.NONE);
+        local(withPage(LocalResponse.error(408, "head-timeout", /* close= */ true)), HeaderEdits.NONE);
     }
 
-    private LocalResponse unreadable(int status, String reason) {
-        return listener.listener().withErrorPage(LocalResponse.error(status, reason, /* close= */ true));
+    private LocalResponse withPage(LocalResponse error) {
+        return listener.listener().withErrorPage(error);
     }
 
     private void watchWrites(long nowNanos) {
