@@ -322,6 +322,12 @@ final class LocationTranslator {
             location = location.replace(
                     name -> ValueTemplate.variable(name.equals("header.x-forwarded-host") ? "authority" : name));
         }
+        if (location.toString().matches("(?s)https:/\\$\\{(host|authority|header\\.host)}.*")) {
+            directive.entry().differs("Headgate adds the second slash after https:, as browsers do on an http page.");
+            location = ValueTemplate.literal("https://")
+                    .plus(new ValueTemplate(
+                            location.parts().subList(1, location.parts().size())));
+        }
         if (location.toString().equals("https://${host}${uri}")) {
             return redirect.put("scheme", "https");
         }

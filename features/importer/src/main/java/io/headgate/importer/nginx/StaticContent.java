@@ -240,18 +240,24 @@ final class StaticContent {
     /** Returns the character set that nginx adds to text types. */
     static Optional<String> charset(SymbolicRequest request) {
         NginxDirective charset = request.scope.use("charset").orElse(null);
-        if (charset != null && !charset.arg(0).matches("[\\w.:+-]{1,40}")) {
+        if (charset == null) {
+            request.scope.use("source_charset");
+            return Optional.empty();
+        }
+        String name = charset.arg(0).replaceFirst(",[\\w.:+,-]*$", "");
+        if (!name.matches("[\\w.:+-]{1,40}")) {
             charset.entry().unsupported("Name a fixed character set.");
             return Optional.empty();
         }
+        if (!name.equals(charset.arg(0))) {
+            charset.entry().differs("Content-Type names only the first character set. nginx sends the whole list.");
+        }
         request.scope.use("source_charset").ifPresent(source -> {
-            if (charset != null
-                    && !charset.arg(0).equals("off")
-                    && !source.arg(0).equalsIgnoreCase(charset.arg(0))) {
+            if (!name.equals("off") && !source.arg(0).equalsIgnoreCase(name)) {
                 source.entry().unsupported("Headgate does not convert bodies. Convert the files.");
             }
         });
-        return Optional.ofNullable(charset).map(it -> it.arg(0)).filter(name -> !name.equals("off"));
+        return name.equals("off") ? Optional.empty() : Optional.of(name);
     }
 
     /** Returns the type of a body that {@code return} sends. */

@@ -605,4 +605,34 @@ final class NginxImporterTest {
         assertThat(output(imported("location / { %s set $same 1; expires $same; %s }".formatted(conditions, PASS))))
                 .containsOnlyOnce("pool:");
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            rewrite ^ https:/$host$request_uri? permanent; | scheme: https  | second slash
+            return 301 https:/$http_host/new;              | https://${     | second slash
+            root /srv/www; charset koi8-r,gbk;             | charset: koi8-r | first character set
+            """)
+    void toleratedMistakeIsTranslatedWithItsDifference(String directives, String expected, String difference)
+            throws IOException {
+        ImportResult result = imported("server { listen 80; server_name a.test; " + directives + " }");
+
+        assertThat(output(result)).contains(expected).doesNotContain("koi8-r,gbk");
+        assertThat(result.findings())
+                .anyMatch(it -> it.verdict() == Verdict.DIFFERS && it.message().contains(difference))
+                .noneMatch(it -> it.verdict() == Verdict.UNSUPPORTED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "length_hiding on, UNSUPPORTED",
+        "security_headers on, UNSUPPORTED",
+        "statsd_count hits 1, UNSUPPORTED",
+        "ssl_dyn_rec_enable on, UNNECESSARY"
+    })
+    void moduleThatRestrictsNothingLeavesTheRouteOpen(String directive, Verdict verdict) throws IOException {
+        ImportResult result = imported("server { listen 80; location / { " + directive + "; " + PASS + " } }");
+
+        assertThat(output(result)).doesNotContain(DENIAL);
+        assertThat(result.findings()).extracting(Finding::verdict).contains(verdict);
+    }
 }
