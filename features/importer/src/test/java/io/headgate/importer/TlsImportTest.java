@@ -127,14 +127,24 @@ final class TlsImportTest {
     }
 
     @Test
-    void aDnsProviderBecomesAProgramThatTheUserProvides() throws IOException {
+    void aDnsProviderOfLexiconNeedsNoProgram() throws IOException {
         Imported imported = caddy("a.com, *.a.com; tls {; dns cloudflare %s; }".formatted(SECRET));
+
+        assertThat(imported.reported(Verdict.UNSUPPORTED)).isEmpty();
+        assertThat(imported.reported(Verdict.DIFFERS)).contains("dns ...");
+        assertThat(imported.output()).contains("exec lexicon").doesNotContain(SECRET);
+        assertThat(imported.result().problems()).isEmpty();
+    }
+
+    @Test
+    void aDnsProviderBecomesAProgramThatTheUserProvides() throws IOException {
+        Imported imported = caddy("a.com, *.a.com; tls {; dns other %s; }".formatted(SECRET));
 
         assertThat(imported.reported(Verdict.UNSUPPORTED)).contains("dns ...");
         assertThat(imported.output())
-                .contains("challenges: [dns-01]", "command: [/etc/headgate/dns-cloudflare]")
+                .contains("challenges: [dns-01]", "command: [/etc/headgate/dns-other]")
                 .doesNotContain("tls: local");
-        assertThat(imported.result().problems()).singleElement().asString().contains("dns-cloudflare was not found");
+        assertThat(imported.result().problems()).singleElement().asString().contains("dns-other was not found");
     }
 
     @ParameterizedTest

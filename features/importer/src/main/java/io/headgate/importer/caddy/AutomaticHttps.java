@@ -145,7 +145,7 @@ final class AutomaticHttps {
         return acme.addTo(output);
     }
 
-    /** Returns the issuer's {@code dns}, with a program that the user provides in place of Caddy's plugin. */
+    /** Returns the issuer's {@code dns}, with lexicon or the user's program in place of Caddy's plugin. */
     private Optional<OutputMap> dnsChallenge(List<CaddyDirective> options) {
         List<CaddyDirective> providers = options.stream()
                 .filter(option -> option.name().matches("(acme_)?dns"))
@@ -167,12 +167,17 @@ final class AutomaticHttps {
                 .orElseThrow(() -> providers.getLast().invalid("it names no provider"));
         String program = DNS_PROGRAM + provider.arg(0).replaceAll("[^\\w-]", "_");
         provider.translated();
-        provider.entry()
-                .unsupported("Headgate has no DNS provider plugins, and does not start until you provide the program "
-                        + program
-                        + ". It publishes the TXT records, like a script for lego's provider exec."
-                        + " See the issuer's dns.command.");
-        OutputMap dns = OutputMap.of("command", List.of(program));
+        boolean overridesName = tuning.stream().anyMatch(option -> option.name().endsWith("_override_domain"));
+        Optional<String> lexicon = LexiconCommand.provider(provider.arg(0)).filter(_ -> !overridesName);
+        if (lexicon.isPresent()) {
+            provider.entry().differs(LexiconCommand.instructions(lexicon.get()));
+        } else {
+            provider.entry()
+                    .unsupported("Headgate has no DNS provider plugins, and does not start until you provide the"
+                            + " program " + program + ". It publishes the TXT records, like a script for lego's"
+                            + " provider exec. See the issuer's dns.command.");
+        }
+        OutputMap dns = OutputMap.of("command", lexicon.map(LexiconCommand::of).orElse(List.of(program)));
         tuning = Stream.concat(global.certificateOptions("tls_resolvers").stream(), tuning.stream())
                 .toList();
         for (CaddyDirective option : tuning) {
@@ -182,7 +187,12 @@ final class AutomaticHttps {
                     dns.put(
                             "propagation-delay",
                             CaddyValues.duration(option, DEFAULT_PROPAGATION_DELAY, MAX_PROPAGATION_DELAY));
-                case "dns_ttl" -> option.entry().differs("The program " + program + " has to set this TTL.");
+                case "dns_ttl" ->
+                    option.entry()
+                            .differs(
+                                    lexicon.isPresent()
+                                            ? "Set ttl, in seconds, in " + LexiconCommand.DIRECTORY + "/lexicon.yml."
+                                            : "The program " + program + " has to set this TTL.");
                 case "dns_challenge_override_domain" ->
                     option.entry().differs("The program " + program + " has to publish the records at this name.");
                 default ->
