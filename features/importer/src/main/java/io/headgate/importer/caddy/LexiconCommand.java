@@ -18,13 +18,12 @@ final class LexiconCommand {
 
     private LexiconCommand() {}
 
-    /** Returns lexicon 3.11's name for a provider of Caddy. Empty if none is known. */
+    /** Returns lexicon 3.11's name for a provider of Caddy. Empty if none is known. Its ddns cannot derive the zone. */
     static Optional<String> provider(String caddyName) {
         return switch (caddyName) {
             case "alidns" -> Optional.of("aliyun");
             case "linode" -> Optional.of("linode4");
             case "namedotcom" -> Optional.of("namecom");
-            case "rfc2136" -> Optional.of("ddns");
             default -> Optional.of(caddyName).filter(name -> name.matches(SAME_NAME));
         };
     }

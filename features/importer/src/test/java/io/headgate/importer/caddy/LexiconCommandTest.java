@@ -21,7 +21,7 @@ class LexiconCommandTest {
         Path lexicon = Files.writeString(directory.resolve("lexicon"), "#!/bin/sh\nprintf '%s|' \"$@\"\nexit 3\n");
         Files.setPosixFilePermissions(lexicon, PosixFilePermissions.fromString("rwx------"));
         List<String> command = new ArrayList<>(
-                LexiconCommand.of(LexiconCommand.provider("rfc2136").orElseThrow()));
+                LexiconCommand.of(LexiconCommand.provider("alidns").orElseThrow()));
         command.addAll(List.of(step, "_acme-challenge.a.com.", "-value"));
         var builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("PATH", directory.toString());
@@ -29,7 +29,7 @@ class LexiconCommandTest {
         Process process = builder.start();
 
         assertThat(new String(process.getInputStream().readAllBytes(), UTF_8))
-                .isEqualTo("--config-dir|/etc/lexicon|ddns|" + action
+                .isEqualTo("--config-dir|/etc/lexicon|aliyun|" + action
                         + "|_acme-challenge.a.com.|TXT|--name=_acme-challenge.a.com.|--content=-value|");
         assertThat(process.waitFor()).isEqualTo(3);
     }
