@@ -34,7 +34,8 @@ final class LexiconCommand {
 
     /** Returns the steps that the user has to take, for the report. */
     static String instructions(String provider) {
-        return "The issuer runs lexicon, and gets no certificate until you install it (apt install lexicon) and put"
+        return "The issuer runs lexicon, and gets no certificate until you install it (apt install lexicon"
+                + (provider.equals("route53") ? " python3-boto3" : "") + ") and put"
                 + " the credentials into " + DIRECTORY + "/lexicon_" + provider + ".yml. `lexicon " + provider
                 + " --help` lists them: --auth-token is auth_token in the file. If the zone is a subdomain, set"
                 + " delegated in " + DIRECTORY + "/lexicon.yml.";
