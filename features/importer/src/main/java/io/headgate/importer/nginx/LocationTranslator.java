@@ -323,7 +323,7 @@ final class LocationTranslator {
                     name -> ValueTemplate.variable(name.equals("header.x-forwarded-host") ? "authority" : name));
         }
         if (location.toString().matches("(?s)https:/\\$\\{(host|authority|header\\.host)}.*")) {
-            directive.entry().differs("Headgate adds the second slash after https:, as browsers do on an http page.");
+            directive.entry().differs("Headgate adds the second slash after https:, which nginx leaves out.");
             location = ValueTemplate.literal("https://")
                     .plus(new ValueTemplate(
                             location.parts().subList(1, location.parts().size())));

@@ -621,18 +621,4 @@ final class NginxImporterTest {
                 .anyMatch(it -> it.verdict() == Verdict.DIFFERS && it.message().contains(difference))
                 .noneMatch(it -> it.verdict() == Verdict.UNSUPPORTED);
     }
-
-    @ParameterizedTest
-    @CsvSource({
-        "length_hiding on, UNSUPPORTED",
-        "security_headers on, UNSUPPORTED",
-        "statsd_count hits 1, UNSUPPORTED",
-        "ssl_dyn_rec_enable on, UNNECESSARY"
-    })
-    void moduleThatRestrictsNothingLeavesTheRouteOpen(String directive, Verdict verdict) throws IOException {
-        ImportResult result = imported("server { listen 80; location / { " + directive + "; " + PASS + " } }");
-
-        assertThat(output(result)).doesNotContain(DENIAL);
-        assertThat(result.findings()).extracting(Finding::verdict).contains(verdict);
-    }
 }

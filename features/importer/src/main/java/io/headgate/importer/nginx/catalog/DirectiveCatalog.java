@@ -61,7 +61,7 @@ public final class DirectiveCatalog {
                     *_hash_max_size *_hash_bucket_size *_pool_size client_body_in_* lingering_* *send_lowat
                     reset_timedout_connection open_file_cache* *_socket_keepalive brotli_window gzip_window gzip_hash
                     zone preread_* proxy_protocol_timeout proxy_half_close gzip_no_buffer postpone_gzipping
-                    *_socket_rcvbuf *_socket_sndbuf client_body_early_read ssl_dyn_rec_*
+                    *_socket_rcvbuf *_socket_sndbuf client_body_early_read
                     """),
             unnecessary("Current versions of nginx ignore it too, or it only sizes a buffer.", "http2_* spdy_*"),
             unnecessary("Headgate keeps connections open and reuses them by default.", """
@@ -87,8 +87,7 @@ public final class DirectiveCatalog {
                     """),
             unsupported("Headgate does not edit bodies. Do that in the application.", """
                     sub_filter* subs_filter* ssi ssi_* add_before_body add_after_body addition_types xslt_* gunzip
-                    override_charset charset_map image_filter* mp4 mp4_* flv *_force_ranges length_hiding*
-                    replace_filter* trim trim_* footer footer_types unbrotli*
+                    override_charset charset_map image_filter* mp4 mp4_* flv *_force_ranges
                     """),
             unsupported("Headgate does not write files. Use a WebDAV server.", """
                     dav_* create_full_put_path min_delete_depth
@@ -100,10 +99,6 @@ public final class DirectiveCatalog {
             unsupported("Use the status and metrics of Headgate's admin listener.", "vhost_traffic_status*"),
             unsupported("Run the application in a server of its own, and forward to it.", "passenger_(?!enabled)*"),
             unsupported("Headgate does not add trailers. Use headers.response.", "add_trailer add_trailer_inherit"),
-            unsupported("Set the headers in headers.response.", "security_headers* hide_server_tokens"),
-            unsupported("Use Headgate's own metrics, access log and tracing.", """
-                    statsd_* accounting accounting_* zipkin_* jaeger_*
-                    """),
             unsupported("Write a jwt authenticator.", "auth_jwt_*"),
             unsupported("Headgate does not check endpoints against a CRL.", "*_ssl_crl"),
             unsupported("Decrypt the key, and protect it with file permissions.", "*ssl_password_file"),
