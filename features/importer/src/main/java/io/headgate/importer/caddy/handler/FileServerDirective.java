@@ -220,7 +220,9 @@ final class FileServerDirective {
                 option.unsupported("To serve a file with another status, use error-pages.");
                 return Optional.empty();
             }
-            option.entry().differs("The file is an error page, so every method gets it, not only GET and HEAD.");
+            option.entry()
+                    .differs("The file is an error page, so every method gets it, and a final slash is not"
+                            + " redirected.");
             return Optional.of(status);
         });
     }
