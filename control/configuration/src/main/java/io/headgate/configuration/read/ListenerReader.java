@@ -393,6 +393,12 @@ public final class ListenerReader {
         if (protocol == Protocol.UDP) {
             onlyWith(section, protocol, "https, tcp or rate-limit", "certificates", "tls");
         }
+        rejectHttpKeys(section, protocol);
+        onlyWith(section, protocol, "rate-limit", "domains", "client-ca");
+    }
+
+    /** Rejects the keys that only http and https listeners have. */
+    static void rejectHttpKeys(YamlSection section, Protocol protocol) {
         onlyWith(
                 section,
                 protocol,
@@ -402,7 +408,6 @@ public final class ListenerReader {
                 "header-underscores",
                 "forwarded-host",
                 "error-pages");
-        onlyWith(section, protocol, "rate-limit", "domains", "client-ca");
     }
 
     private @Nullable Target target(YamlSection section) {

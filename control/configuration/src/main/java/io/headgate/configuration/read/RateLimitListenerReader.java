@@ -54,15 +54,7 @@ final class RateLimitListenerReader {
         var protocol = Protocol.RATE_LIMIT;
         ListenerReader.onlyWith(section, protocol, "tcp or udp", "pool", "data-plane", "access");
         ListenerReader.onlyWith(section, protocol, "tcp", "sni");
-        ListenerReader.onlyWith(
-                section,
-                protocol,
-                "http or https",
-                "redirect-to-https",
-                "http2",
-                "header-underscores",
-                "forwarded-host",
-                "error-pages");
+        ListenerReader.rejectHttpKeys(section, protocol);
         ListenerReader.onlyWith(section, protocol, "http, https or tcp", "proxy-protocol", "timeouts");
         boolean hasTls = section.has("certificates");
         RateLimitTls tls = tls(section);

@@ -31,7 +31,7 @@ public final class UnsetVariables {
     private static final Pattern FIVE_DIGITS = Pattern.compile("\\d{5}");
     private static final int HIGHEST_PORT = 65_535;
 
-    /** What a variable's value has to be. */
+    /** The required syntax of a variable's value. */
     public enum Form {
         TEXT("%s", "one value"),
         HOST("%s.net", "one host name, without a scheme or port"),
