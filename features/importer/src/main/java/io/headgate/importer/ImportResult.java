@@ -3,6 +3,7 @@ package io.headgate.importer;
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.compile.SnapshotCompiler;
+import io.headgate.configuration.objects.ConfigFiles;
 import io.headgate.configuration.read.ConfigCache;
 import io.headgate.configuration.read.ReferencedFiles;
 import io.headgate.configuration.yaml.ConfigProblem;
@@ -68,7 +69,7 @@ public record ImportResult(String yaml, int directives, List<Finding> findings, 
                 .map(each -> new Finding(each.at(), each.directive(), each.verdict(), unset.named(each.message())))
                 .toList();
         String names = sources.stream().map(Path::toString).collect(Collectors.joining(", "));
-        var yaml = new StringBuilder(YamlWriter.comment("Imported from " + names + "."));
+        var yaml = new StringBuilder(YamlWriter.comment(ConfigFiles.IMPORT_HEADING + names + "."));
         var wording = new SourceComments(sources.getFirst());
         List<Finding> shown = findings.stream()
                 .map(it -> new Finding(wording.place(it.at()), it.directive(), it.verdict(), it.message()))

@@ -159,6 +159,21 @@ class ConfigApiTest {
     }
 
     @Test
+    void anImportOfAnotherServerIsRejected() throws Exception {
+        String imported = """
+            # Imported from nginx.conf.
+            listeners: { http: { bind: "127.0.0.1:2" } }
+            hosts: { "*": { routes: [{ respond: { status: 204 } }] } }
+            """;
+
+        assertThat(ask(AdminRole.ADMIN, "POST", "/v1/apply", imported))
+                .returns(409, HttpResponse::statusCode)
+                .extracting(HttpResponse::body)
+                .asString()
+                .contains("this import has other listeners");
+    }
+
+    @Test
     void whoMayNotIsToldWhatItTakesAndNothingChanges() throws Exception {
         assertThat(ask("Bearer wrong", "GET", "/status", "")).satisfies(refused -> {
             assertThat(refused.statusCode()).isEqualTo(401);

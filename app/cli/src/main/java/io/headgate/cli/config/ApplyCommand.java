@@ -66,14 +66,14 @@ public final class ApplyCommand implements Callable<Integer> {
         ConfigFiles read;
         try {
             read = files.isEmpty()
-                    ? new ConfigFiles(new TreeMap<>(), Path.of("").toAbsolutePath())
+                    ? new ConfigFiles(new TreeMap<>(), Path.of("").toAbsolutePath(), /* hasImport= */ false)
                     : ConfigFiles.read(files);
         } catch (ConfigRejectedException refused) {
             return commit.client().failed(refused.reasons().toArray(String[]::new));
         }
         Set<ConfigObjectId> gone = new HashSet<>();
         removed.forEach(name -> gone.add(ConfigObjectId.parse(name)));
-        var wish = new EditRequest(read.objects(), gone, isWhole, base, commit.force());
+        var wish = new EditRequest(read.objects(), gone, isWhole, base, commit.force()).withImport(read.hasImport());
         if (!isPreview) {
             return commit.run(read.folder(), "", (editor, signature) -> editor.apply(wish, signature));
         }

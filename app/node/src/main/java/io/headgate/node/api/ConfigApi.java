@@ -419,12 +419,14 @@ public final class ConfigApi implements NodeComponent {
     }
 
     private Applied apply(Store store, Request request) {
+        String body = text(request.body());
         var editRequest = new EditRequest(
-                ConfigFiles.objects("body", text(request.body())),
-                Set.of(),
-                request.flag("prune"),
-                request.number("base"),
-                request.flag("force"));
+                        ConfigFiles.objects("body", body),
+                        Set.of(),
+                        request.flag("prune"),
+                        request.number("base"),
+                        request.flag("force"))
+                .withImport(ConfigFiles.isImport(body));
         return edit(store, request, _ -> editRequest, "");
     }
 

@@ -25,8 +25,16 @@ import java.util.stream.Stream;
  *
  * @param objects each with its place
  * @param folder where names of other files are taken from: that of the first one
+ * @param hasImport whether a file is the output of {@code headgate import}
  */
-public record ConfigFiles(SortedMap<ConfigObjectId, Member> objects, Path folder) {
+public record ConfigFiles(SortedMap<ConfigObjectId, Member> objects, Path folder, boolean hasImport) {
+    /** The start of the comment in the first line of an imported configuration. */
+    public static final String IMPORT_HEADING = "Imported from ";
+
+    /** Returns whether a text is the output of {@code headgate import}, which may have been edited since. */
+    public static boolean isImport(String text) {
+        return text.startsWith("# " + IMPORT_HEADING, text.startsWith("\uFEFF") ? 1 : 0);
+    }
 
     /**
      * Reads them; of folders every {@code .yaml} and {@code .yml} right in them.
@@ -46,8 +54,14 @@ public record ConfigFiles(SortedMap<ConfigObjectId, Member> objects, Path folder
         var problems = new ProblemCollector();
         SortedMap<ConfigObjectId, Member> objects = new TreeMap<>();
         List<Path> files = files(paths);
+        boolean hasImport = false;
         for (Path file : files) {
-            if (YamlReader.read(file, environment, problems) instanceof Mapping document) {
+            String text = YamlReader.text(file, problems);
+            if (text == null) {
+                continue;
+            }
+            hasImport |= isImport(text);
+            if (YamlReader.read(file.toString(), text, environment, problems) instanceof Mapping document) {
                 ConfigObjects.split(document).forEach((id, member) -> {
                     Member earlier = objects.putIfAbsent(id, member);
                     if (earlier != null) {
@@ -70,7 +84,7 @@ public record ConfigFiles(SortedMap<ConfigObjectId, Member> objects, Path folder
             throw new ConfigRejectedException(problems.texts());
         }
         Path folder = files.getFirst().toAbsolutePath().normalize().getParent();
-        return new ConfigFiles(objects, folder == null ? Path.of("").toAbsolutePath() : folder);
+        return new ConfigFiles(objects, folder == null ? Path.of("").toAbsolutePath() : folder, hasImport);
     }
 
     /**

@@ -118,11 +118,17 @@ public final class YamlReader {
 
     /** As above, for a file that may refer to environment variables. */
     public static @Nullable YamlNode read(Path file, EnvironmentTag environment, ProblemCollector problems) {
+        String text = text(file, problems);
+        return text == null ? null : read(file.toString(), text, environment, problems);
+    }
+
+    /** Returns the text of a configuration file, or null after recording why it cannot be read. */
+    public static @Nullable String text(Path file, ProblemCollector problems) {
         String name = file.toString();
         try {
             long bytes = Files.size(file);
             if (bytes <= MAX_CHARACTERS) {
-                return read(name, TextFile.read(file), environment, problems);
+                return TextFile.read(file);
             }
             unreadable(
                     name,

@@ -70,6 +70,7 @@ public final class ConfigEditor {
      * @param force whether to skip the checks that protect clients and stored data
      * @param isDecision whether the edit determines all drains of its objects; if not, those that it omits are kept
      * @param drains the owners' drains of those sites in {@code objects} that a {@link ConfigChange.Drain} changes
+     * @param isImport whether the objects are an imported configuration, which must not overwrite an unrelated one
      */
     public record EditRequest(
             SortedMap<ConfigObjectId, Member> objects,
@@ -78,7 +79,8 @@ public final class ConfigEditor {
             @Nullable Long base,
             boolean force,
             boolean isDecision,
-            Map<ConfigObjectId, SiteDrainEdit> drains) {
+            Map<ConfigObjectId, SiteDrainEdit> drains,
+            boolean isImport) {
         /**
          * Creates the request for a file. Its author may not know the current drains, so those that it omits are kept.
          */
@@ -88,7 +90,19 @@ public final class ConfigEditor {
                 boolean isWhole,
                 @Nullable Long base,
                 boolean force) {
-            this(objects, removed, isWhole, base, force, /* isDecision= */ false, /* drains= */ Map.of());
+            this(
+                    objects,
+                    removed,
+                    isWhole,
+                    base,
+                    force,
+                    /* isDecision= */ false,
+                    /* drains= */ Map.of(),
+                    /* isImport= */ false);
+        }
+
+        public EditRequest withImport(boolean isImport) {
+            return new EditRequest(objects, removed, isWhole, base, force, isDecision, drains, isImport);
         }
     }
 
@@ -180,7 +194,14 @@ public final class ConfigEditor {
             }
         }
         return new EditRequest(
-                objects, removed, /* isWhole= */ false, newest.number(), force, /* isDecision= */ true, drains);
+                objects,
+                removed,
+                /* isWhole= */ false,
+                newest.number(),
+                force,
+                /* isDecision= */ true,
+                drains,
+                /* isImport= */ false);
     }
 
     /** As {@link #apply(EditRequest, Attribution)}, but writes nothing. */
@@ -333,6 +354,11 @@ public final class ConfigEditor {
         if (!conflicts.isEmpty()) {
             throw new ConfigRejectedException(conflicts);
         }
+        if (editRequest.isImport() && !editRequest.isWhole() && !editRequest.force()) {
+            SortedMap<ConfigObjectId, Member> kept = members(before);
+            kept.keySet().removeAll(removed);
+            ImportGuard.check(kept, editRequest.objects());
+        }
         Map<Bytes, Bytes> entries = new TreeMap<>();
         editRequest.drains().forEach((id, edit) -> {
             Member site = Objects.requireNonNull(editRequest.objects().get(id));
@@ -443,11 +469,15 @@ public final class ConfigEditor {
         return new Difference(written, removed);
     }
 
-    private ConfigResult read(SortedMap<ConfigObjectId, Piece> pieces) {
+    private static SortedMap<ConfigObjectId, Member> members(SortedMap<ConfigObjectId, Piece> pieces) {
         SortedMap<ConfigObjectId, Member> members = new TreeMap<>();
         pieces.forEach((id, piece) -> members.put(id, piece.member));
+        return members;
+    }
+
+    private ConfigResult read(SortedMap<ConfigObjectId, Piece> pieces) {
         return ConfigReader.read(
-                ConfigObjects.join(SourcePosition.wholeFile("the shared configuration"), members),
+                ConfigObjects.join(SourcePosition.wholeFile("the shared configuration"), members(pieces)),
                 files,
                 scopeOf(pieces.keySet()));
     }
@@ -543,13 +573,9 @@ public final class ConfigEditor {
 
     /** Some objects of a revision, or all, as a document. */
     public Mapping document(ConfigRevision revision, Set<ConfigObjectId> wanted) {
-        SortedMap<ConfigObjectId, Member> members = new TreeMap<>();
-        pieces(
-                        revision,
-                        id -> wanted.isEmpty()
-                                || wanted.contains(id)
-                                || wanted.contains(new ConfigObjectId(id.kind(), "")))
-                .forEach((id, piece) -> members.put(id, piece.member));
+        SortedMap<ConfigObjectId, Member> members = members(pieces(
+                revision,
+                id -> wanted.isEmpty() || wanted.contains(id) || wanted.contains(new ConfigObjectId(id.kind(), ""))));
         return ConfigObjects.join(SourcePosition.wholeFile("revision " + revision.number()), members);
     }
 
