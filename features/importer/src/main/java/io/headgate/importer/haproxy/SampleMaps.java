@@ -8,6 +8,7 @@ import io.headgate.importer.haproxy.AclCondition.Undecidable;
 import io.headgate.importer.haproxy.AclCondition.ValueTest;
 import io.headgate.importer.haproxy.AclPattern.Mode;
 import io.headgate.importer.haproxy.syntax.HaproxyDirective;
+import io.headgate.importer.header.HeaderAddresses;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.OutputTable;
@@ -46,8 +47,8 @@ final class SampleMaps {
     /** A use of a map in a template, or in the key of a limit. */
     private static final Pattern REFERENCE = Pattern.compile("(?:\\$\\{map\\.|map:)([\\w-]+)");
 
-    private static final String OCTET = "0*(25[0-5]|2[0-4]\\d|1?\\d?\\d)";
-    private static final String IPV6 = "([0-9a-fA-F]*:[0-9a-fA-F.:]+)";
+    private static final String OCTET = "0*(" + HeaderAddresses.OCTET + ")";
+    private static final String IPV6 = "((?i:" + HeaderAddresses.IPV6 + "|[\\da-f:]*:" + HeaderAddresses.IPV4 + "))";
 
     private static final ValueTemplate LISTED = ValueTemplate.literal("1");
 
@@ -297,7 +298,7 @@ final class SampleMaps {
     }
 
     private static String inList(String regex, boolean isFirst) {
-        return isFirst ? " *" + regex + " *(?:,.*)?" : "(?:.*,)? *" + regex + " *";
+        return isFirst ? " *" + regex + " *(?:,.*)?" : HeaderAddresses.lastValue(" *" + regex, ",", " *");
     }
 
     /** Returns the name of the variable that a text starts with. */

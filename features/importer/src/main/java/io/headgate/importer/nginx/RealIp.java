@@ -1,5 +1,6 @@
 package io.headgate.importer.nginx;
 
+import io.headgate.importer.header.HeaderAddresses;
 import io.headgate.importer.nginx.LookupTable.Row;
 import io.headgate.importer.nginx.Lookups.Kind;
 import io.headgate.importer.nginx.Lookups.Lookup;
@@ -36,17 +37,16 @@ final class RealIp {
     private static final String HEADER = "real_ip_header";
     private static final String PROXY_PROTOCOL = "proxy_protocol";
 
-    private static final String OCTET = "(?:25[0-5]|(?:2[0-4]|[01]?\\d)?\\d)";
-    private static final String IPV4 = OCTET + "(?:\\." + OCTET + "){3}";
-    private static final String IPV6 = "(?:H:){7}H|(?:H(?::H){0,6})?::(?:H(?::H){0,6})?".replace("H", "[\\da-f]{1,4}");
-
     /**
      * Matches the flag of a trusted peer, and a header whose last value is an address with an optional port. nginx
      * reads only the first line of most headers, but a variable joins the lines, and a client may control all values
      * except the last.
      */
-    private static final String LAST_ADDRESS =
-            "^1 (?:.*[ ,])?\\[?(?:::ffff:)?(" + IPV4 + "|" + IPV6 + ")\\]?(?::\\d+)?[ ,]*$";
+    private static final String LAST_ADDRESS = "^1 "
+            + HeaderAddresses.lastValue(
+                    "\\[?(?:::ffff:)?(" + HeaderAddresses.IPV4 + "|" + HeaderAddresses.IPV6 + ")\\]?(?::\\d+)?",
+                    "[ ,]",
+                    "[ ,]*$");
 
     private static final List<String> PRIVATE_NETWORKS =
             List.of("127.0.0.0/8", "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "::1/128", "fc00::/7");

@@ -32,6 +32,9 @@ final class SourceAddressesTest {
     2001:db8::1                 | 2001:db8::1 | 2001:db8::1
     [2001:db8::1]               | none        | 2001:db8::1
     [2001:db8::1]:80            | none        | none
+    2001:DB8:0:0:0:0:0:1        | 2001:DB8:0:0:0:0:0:1 | 2001:DB8:0:0:0:0:0:1
+    ::ffff:192.0.2.1            | ::ffff:192.0.2.1     | ::ffff:192.0.2.1
+    1:2:3                       | none        | none
     """)
     void readsAnAddressAsHaproxyDoes(String header, String ofHdr, String ofHdrIp) {
         assertThat(address(header, /* isStrict= */ false)).isEqualTo(ofHdr);
