@@ -58,11 +58,11 @@ final class ImportGuard {
     }
 
     private static ConfigRejectedException rejection(boolean hasOtherListeners, String effect) {
-        return new ConfigRejectedException(
-                List.of("this import has other " + (hasOtherListeners ? "listeners" : "hosts")
-                        + " than the shared configuration, and applying it would " + effect
-                        + ". To serve both, import one main file that includes all sites. To replace the whole configuration,"
-                        + " use --prune. To merge them as headgate diff shows, use --force."));
+        String parts = hasOtherListeners ? "listeners" : "hosts";
+        String message = "this import has other " + parts + " than the shared configuration, and applying it would "
+                + effect + ". To serve both, import one main file that includes all sites. To replace the whole"
+                + " configuration, use --prune. To merge them as headgate diff shows, use --force.";
+        return new ConfigRejectedException(List.of(message));
     }
 
     private static boolean differ(Set<String> some, Set<String> others) {
