@@ -68,7 +68,7 @@ sealed interface AclCondition {
      *
      * @param limit the settings of the rate limit that rejects the same requests
      */
-    record RateExceeded(String table, OutputMap limit) implements AclCondition {}
+    record RateExceeded(TableLimits.Counter counter, OutputMap limit) implements AclCondition {}
 
     static AclCondition always() {
         return new AllOf(List.of());

@@ -72,7 +72,7 @@ sealed interface FetchedSample {
      * @param includesRequest whether the request that a rule tests has been counted
      */
     record Rate(
-            String table,
+            TableLimits.Counter counter,
             @Nullable Duration period,
             OutputMap settings,
             boolean includesRequest,

@@ -50,7 +50,8 @@ final class FrontendTranslator {
     }
 
     /** Routes that several listeners have in common. */
-    private record RouteGroup(List<PlannedRoute> routes, List<String> listeners, List<Integer> ports) {}
+    private record RouteGroup(
+            List<PlannedRoute> routes, List<String> listeners, List<Integer> ports, List<BindAddress> addresses) {}
 
     /** A server name whose client certificates are verified differently from the others of its listeners. */
     private record PolicyHost(@Nullable ClientAuthSettings policy, List<String> listeners) {}
@@ -102,7 +103,10 @@ final class FrontendTranslator {
         }
         listeners.forEach(
                 bound -> addListener(bound, covered.getOrDefault(bound.address().port(), List.of())));
-        actions.reportSeparateLimits();
+        actions.limits()
+                .join(groups.stream()
+                        .map(group -> new TableLimits.Scope(group.routes(), group.addresses()))
+                        .toList());
         finish();
     }
 
@@ -117,8 +121,8 @@ final class FrontendTranslator {
         connections(bound.frontend(), address, routes, listener);
         int port = file.files().unsetVariables().isStandIn(address.port()) ? 0 : address.port();
         String name = output.addListener(bound.frontend().name() + (port == 0 ? "" : "-" + port), listener);
-        covered.forEach(other -> share(routesWithin(bound, other), name, port));
-        share(routes, name, port);
+        covered.forEach(other -> share(routesWithin(bound, other), name, port, other.address()));
+        share(routes, name, port, address);
         if (bound.isHttp()) {
             addPolicyHosts(start.certificates(), name);
         }
@@ -146,7 +150,7 @@ final class FrontendTranslator {
                             + " A request that would wait 10 seconds gets 429.");
             OutputMap limit =
                     OutputMap.of("rate", rate + "/s").put("key", "all").put("max-wait", "10s");
-            start.addLimit(actions.limit(start.frontend().name(), limit.source(line.entry())));
+            start.addLimit(actions.limits().declare(start.frontend().name(), limit.source(line.entry())));
         }
     }
 
@@ -313,15 +317,16 @@ final class FrontendTranslator {
         return PRIVATE_NETWORKS;
     }
 
-    private void share(List<PlannedRoute> routes, String listener, int port) {
+    private void share(List<PlannedRoute> routes, String listener, int port, BindAddress address) {
         if (routes.isEmpty()) {
             return;
         }
         if (groups.isEmpty() || !groups.getLast().routes().equals(routes)) {
-            groups.add(new RouteGroup(routes, new ArrayList<>(), new ArrayList<>()));
+            groups.add(new RouteGroup(routes, new ArrayList<>(), new ArrayList<>(), new ArrayList<>()));
         }
         groups.getLast().listeners().add(listener);
         groups.getLast().ports().add(port);
+        groups.getLast().addresses().add(address);
     }
 
     /** Writes the routes of all frontends. */

@@ -180,7 +180,7 @@ final class RoutePlanner {
                     .filter(AclCondition.RateExceeded.class::isInstance)
                     .findFirst();
             rate.ifPresent(scope::remove);
-            if (rate.orElse(null) instanceof AclCondition.RateExceeded(var table, var limit)
+            if (rate.orElse(null) instanceof AclCondition.RateExceeded(var counter, var limit)
                     && AclCondition.allOf(scope).leaves().allMatch(ValueTest.class::isInstance)) {
                 OutputMap settings = limit.copy();
                 scope.removeIf(each -> exempt(each, settings));
@@ -188,14 +188,15 @@ final class RoutePlanner {
                     scope.clear();
                 }
                 rule.line().entry().differs("A limit counts the requests that meet the other conditions.");
-                String name = actions.limit(table, settings);
-                actions.recordLimit(
-                        table,
-                        new RuleActions.LimitUse(
-                                branch.frontend().name(),
-                                String.valueOf(limit.get("key")),
-                                name,
-                                rule.line().entry()));
+                String name = actions.limits().declare(counter.table(), settings);
+                actions.limits()
+                        .add(
+                                counter,
+                                new TableLimits.LimitUse(
+                                        branch.frontend(),
+                                        String.valueOf(limit.get("key")),
+                                        name,
+                                        rule.line().entry()));
                 if (!branch.hasLimit(name)) {
                     fork(branch, AclCondition.allOf(scope), taken -> {
                         actions.enforce(name, rule, taken);

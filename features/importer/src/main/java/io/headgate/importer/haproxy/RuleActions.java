@@ -9,17 +9,11 @@ import io.headgate.importer.output.Units;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.source.Ledger;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** Gives each action of a rule its effect. Used for one import. */
 final class RuleActions {
@@ -43,21 +37,18 @@ final class RuleActions {
     /** The rule set of a redirect with {@code append-slash}, once the path is known not to end with one. */
     private static final String APPENDING_SLASH = "append-slash";
 
-    /** @param key the limit's key before the conditions of the rule have narrowed it */
-    record LimitUse(String frontend, String key, String limit, Ledger.Entry rule) {}
-
     private final HaproxyFile file;
     private final OutputConfig output;
     private final LocalReplies replies;
     private final BackendForwarding forwarding;
-    private final Map<List<Object>, String> limits = new HashMap<>();
-    private final Map<String, Set<LimitUse>> limitUses = new LinkedHashMap<>();
+    private final TableLimits limits;
 
     RuleActions(HaproxyFile file, OutputConfig output, LocalReplies replies, BackendForwarding forwarding) {
         this.file = file;
         this.output = output;
         this.replies = replies;
         this.forwarding = forwarding;
+        this.limits = new TableLimits(file, output);
     }
 
     /** Returns the effect, or nothing if the rule does not affect the routes. */
@@ -205,35 +196,8 @@ final class RuleActions {
         branch.rejection().or(() -> page).ifPresent(branch::rejectWith);
     }
 
-    /** Records the limit that a rule gets for a key in a stick table. */
-    void recordLimit(String table, LimitUse use) {
-        limitUses.computeIfAbsent(table, _ -> new LinkedHashSet<>()).add(use);
-    }
-
-    /** Reports the stick tables whose requests several limits count apart. */
-    void reportSeparateLimits() {
-        limitUses.forEach((table, uses) -> {
-            Map<String, Set<String>> byFrontend = uses.stream()
-                    .collect(Collectors.groupingBy(
-                            LimitUse::frontend, Collectors.mapping(LimitUse::limit, Collectors.toSet())));
-            if (Set.copyOf(byFrontend.values()).size() > 1
-                    || uses.stream().map(LimitUse::key).distinct().count() > 1) {
-                String names = uses.stream().map(LimitUse::limit).distinct().collect(Collectors.joining(", "));
-                uses.forEach(use -> use.rule()
-                        .differs("The table " + table + " becomes limits that count separately (" + names
-                                + "), so a client that reaches several of them can send more requests."));
-            }
-        });
-    }
-
-    /** Returns the name of the limit with these settings. Limits that differ only in a ban are one, with the ban. */
-    String limit(String preferredName, OutputMap settings) {
-        String name = limits.computeIfAbsent(
-                List.of(preferredName, settings.copy().remove("ban")), _ -> output.addLimit(preferredName, settings));
-        if (settings.get("ban") instanceof String ban) {
-            output.document().map("limits").map(name).put("ban", ban);
-        }
-        return name;
+    TableLimits limits() {
+        return limits;
     }
 
     private Consumer<RequestBranch> authentication(ProxyRule rule, RequestBranch branch) {

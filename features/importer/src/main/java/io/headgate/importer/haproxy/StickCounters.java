@@ -73,11 +73,11 @@ record StickCounters(HaproxyFile file, RequestBranch branch, HaproxyDirective li
                 .toList();
     }
 
-    private static boolean isTracker(ProxyRule rule) {
+    static boolean isTracker(ProxyRule rule) {
         return rule.action().word(0).startsWith("track-sc");
     }
 
-    private static String tableOf(ProxyRule tracker) {
+    static String tableOf(ProxyRule tracker) {
         return tracker.action().words().size() > 3
                 ? tracker.action().word(3)
                 : tracker.section().name();
@@ -249,7 +249,11 @@ record StickCounters(HaproxyFile file, RequestBranch branch, HaproxyDirective li
             default -> perConnection = OptionalInt.of(REQUESTS_PER_CONNECTION);
         }
         return new FetchedSample.Rate(
-                table, stored.group(1) == null ? null : source.time(stored.group(1)), limit, isTracked, perConnection);
+                new TableLimits.Counter(table, type),
+                stored.group(1) == null ? null : source.time(stored.group(1)),
+                limit,
+                isTracked,
+                perConnection);
     }
 
     /** Returns the condition under which {@code gpc0} is positive, if only rates of the same key increment it. */
@@ -360,7 +364,7 @@ record StickCounters(HaproxyFile file, RequestBranch branch, HaproxyDirective li
         OutputMap limit = period == null
                 ? OutputMap.of("concurrency", count)
                 : OutputMap.of("rate", count + "/" + Units.duration(period)).put("burst", count);
-        var exceeded = new AclCondition.RateExceeded(rate.table(), limit.putAll(rate.settings()));
+        var exceeded = new AclCondition.RateExceeded(rate.counter(), limit.putAll(rate.settings()));
         return words.getFirst().startsWith("g") ? exceeded : exceeded.negate();
     }
 }

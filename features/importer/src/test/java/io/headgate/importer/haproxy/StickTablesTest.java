@@ -88,16 +88,34 @@ final class StickTablesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"'', 9, 0", "http-request set-src hdr(a), 9, 2", "'', 5, 2"})
-    void aTableThatBecomesSeparateLimitsIsReported(String rule, int rate, int reported) throws IOException {
-        String limit = "http-request track-sc0 src table app; http-request deny if { sc0_http_req_rate gt %d }; ";
+    @CsvSource(delimiter = '|', textBlock = """
+    :81         | track-sc0 src                                    | gt 9 }                 | key: client
+    :81         | set-src hdr(a); http-request track-sc0 src       | gt 9 }                 | key: "map:table-key"
+    10.0.0.1:81 | track-sc0 hdr(a)                                 | gt 9 }                 | "10.0.0.1 81": { template
+    /run/a.sock | track-sc0 cook(a)                                | gt 9 }                 | default: { template
+    :81         | track-sc0 src                                    | gt 9 } !{ src 1.2.3.4 } | 1.2.3.4/32
+    :81         | track-sc0 src                                    | gt 5 }                 | limits: [app-2, app]
+    """)
+    void frontendsThatTrackOneTableShareALimit(String bind, String tracker, String condition, String expected)
+            throws IOException {
+        String output = imported(TABLE + "http-request track-sc0 src; http-request deny if { sc0_http_req_rate gt 9 };"
+                + " listen b; mode http; bind " + bind + "; http-request " + tracker + " table app;"
+                + " http-request deny if { sc0_http_req_rate " + condition);
+
+        assertThat(output)
+                .containsOnlyOnce("rate: \"9/10s\"")
+                .contains(expected)
+                .doesNotContain("limits: [app-2]");
+    }
+
+    @Test
+    void aFrontendThatOnlyTracksIsReported() throws IOException {
         ImportedProxy imported = ImportedProxy.listen(
                 directory,
-                TABLE + limit.formatted(9) + "listen b; mode http; bind :81; " + rule + "; " + limit.formatted(rate));
+                TABLE + "http-request track-sc0 src; http-request deny if { sc0_http_req_rate gt 9 };"
+                        + " listen b; mode http; bind :81; http-request track-sc0 src table app");
 
-        assertThat(imported.result().findings())
-                .filteredOn(finding -> finding.message().contains("count separately (app, app-2)"))
-                .hasSize(reported);
+        assertThat(imported.reported(Verdict.DIFFERS)).contains("http-request track-sc0 src table app");
     }
 
     @Test
