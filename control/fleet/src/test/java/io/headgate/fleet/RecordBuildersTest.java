@@ -41,7 +41,7 @@ final class RecordBuildersTest {
         data-stores: { orders: { initial-writer: east } }
         listeners:
           edge:
-            bind: "127.0.0.1:81"
+            bind: "ipv4:81"
             redirect-to-https: 301
             http2: false
             header-underscores: drop

@@ -64,6 +64,7 @@ public record ImportResult(String yaml, int directives, List<Finding> findings, 
         var files = new SourceFiles();
         OutputConfig config = translation.apply(files, ledger);
         config.ignoreForwardedHosts();
+        ImportedListeners.adjust(config);
         UnsetVariables unset = files.unsetVariables();
         List<Finding> findings = ledger.findings().stream()
                 .map(each -> new Finding(each.at(), each.directive(), each.verdict(), unset.named(each.message())))

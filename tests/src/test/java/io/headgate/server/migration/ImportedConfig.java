@@ -98,7 +98,10 @@ final class ImportedConfig {
     private static ProbeListener listener(JsonNode listener) {
         String protocol = listener.path("protocol").asString("");
         return new ProbeListener(
-                listener.path("bind").asString(),
+                listener.path("bind")
+                        .asString()
+                        .replaceFirst("^ipv4:", "0.0.0.0:")
+                        .replaceFirst("^\\[::]:", ":"),
                 protocol.equals("https") || listener.has("sni"),
                 protocol.equals("tcp"),
                 proxyPeer(listener));

@@ -1,6 +1,7 @@
 package io.headgate.handover;
 
 import java.io.IOException;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -54,6 +55,11 @@ public final class InheritedSockets implements AutoCloseable {
                     && inet.getPort() == configured.getPort()
                     && (configured.getAddress().isAnyLocalAddress()
                             || inet.getAddress().equals(configured.getAddress()));
+        }
+
+        boolean suits(boolean acceptsIpv6) {
+            InetAddress bound = ((InetSocketAddress) address).getAddress();
+            return bound instanceof Inet6Address ? acceptsIpv6 : !(acceptsIpv6 && bound.isAnyLocalAddress());
         }
     }
 
@@ -136,6 +142,15 @@ public final class InheritedSockets implements AutoCloseable {
     /** Gives away those of a listener that is configured to this address; the caller owns their descriptors. */
     public List<Integer> take(Kind kind, InetSocketAddress configured) {
         return take(socket -> socket.serves(kind, configured));
+    }
+
+    /**
+     * Like {@link #take(Kind, InetSocketAddress)}. For a wildcard address, it leaves the sockets that would make the
+     * listener accept IPv6 clients against its configuration, or miss them.
+     */
+    public List<Integer> take(Kind kind, InetSocketAddress configured, boolean acceptsIpv6) {
+        return take(socket -> socket.serves(kind, configured)
+                && (!configured.getAddress().isAnyLocalAddress() || socket.suits(acceptsIpv6)));
     }
 
     /** Gives away the descriptors of the Unix socket at this path. */

@@ -27,12 +27,19 @@ import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.LinuxSocket;
+import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.uring.IoUringChannelOption;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.DatagramSocket;
+import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.StandardProtocolFamily;
+import java.net.StandardSocketOptions;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -88,18 +95,35 @@ final class ListenSocketFactory {
             return;
         }
         try {
-            BindRetry.patiently(() -> listener instanceof UdpListener
-                            ? new DatagramSocket(listener.bind())
-                            : probeTcp(listener.bind()))
-                    .close();
+            BindRetry.patiently(() -> probe(listener)).close();
         } catch (IOException e) {
             throw cannotBind(listener, listener.bind(), e);
         }
     }
 
+    private static Closeable probe(Listener listener) throws IOException {
+        if (!listener.isIpv4Only()) {
+            return listener instanceof UdpListener ? new DatagramSocket(listener.bind()) : probeTcp(listener.bind());
+        }
+        // Another socket may have the port on IPv6 addresses.
+        if (listener instanceof UdpListener) {
+            DatagramChannel probe = DatagramChannel.open(StandardProtocolFamily.INET);
+            try {
+                return probe.bind(listener.bind());
+            } catch (IOException e) {
+                probe.close();
+                throw e;
+            }
+        }
+        return probeTcp(SocketChannel.open(StandardProtocolFamily.INET).socket(), listener.bind());
+    }
+
     /** Binds a TCP address without listening: a client that connected to the probe would be reset when it closes. */
     static Closeable probeTcp(InetSocketAddress address) throws IOException {
-        var probe = new Socket();
+        return probeTcp(new Socket(), address);
+    }
+
+    private static Closeable probeTcp(Socket probe, InetSocketAddress address) throws IOException {
         try {
             probe.setReuseAddress(true);
             probe.bind(address);
@@ -179,6 +203,10 @@ final class ListenSocketFactory {
                     + ".protocol: tcp and udp listeners need Linux and the epoll transport, but the transport is "
                     + transport);
         }
+        if (listener.isIpv4Only() && transport == IoTransport.IO_URING) {
+            throw new IOException("listeners." + listener.name() + ".bind: the io_uring transport cannot listen on"
+                    + " IPv4 only. Use another transport, or bind one IPv4 address.");
+        }
         SocketFile file = listener.socketFile();
         if (file != null) {
             bind(listener, file, bound);
@@ -186,8 +214,7 @@ final class ListenSocketFactory {
         }
         InetSocketAddress address = listener.bind();
         List<ProxyWorker> sharing = transport.sharesPorts() ? workers : workers.subList(0, 1);
-        List<List<Integer>> descriptorsByWorker =
-                InheritedSockets.share(inherited.take(kind(listener), listener.bind()), sharing.size());
+        List<List<Integer>> descriptorsByWorker = InheritedSockets.share(takeInherited(listener), sharing.size());
         boolean hasClients = listener instanceof UdpListener
                 && !descriptorsByWorker.getFirst().isEmpty();
         for (ProxyWorker worker : sharing) {
@@ -210,6 +237,17 @@ final class ListenSocketFactory {
             // With port 0 every loop has to share the port that the first one got.
             address = socket.localAddress();
         }
+    }
+
+    /** Leaves out sockets of other IP versions than the listener would bind now. New ones share the port with them. */
+    private List<Integer> takeInherited(Listener listener) {
+        if (!inherited.has(kind(listener), listener.bind())) {
+            return List.of();
+        }
+        boolean isDualStack =
+                !listener.isIpv4Only() && !(listener instanceof TcpListener) && LinuxSocket.isIPv6Preferred();
+        boolean hasIpv6 = isDualStack || listener.bind().getAddress() instanceof Inet6Address;
+        return inherited.take(kind(listener), listener.bind(), hasIpv6);
     }
 
     private void bind(Listener listener, SocketFile file, List<Bound> bound) throws IOException {
@@ -244,9 +282,13 @@ final class ListenSocketFactory {
             case HttpListener http ->
                 new HttpListenSocket(opened(
                         worker,
-                        bootstrap(worker, http, transport.serverChannels()).bind(address)));
+                        bootstrap(
+                                        worker,
+                                        http,
+                                        http.isIpv4Only() ? transport.ipv4ServerChannels() : transport.serverChannels())
+                                .bind(address)));
             case TcpListener tcp -> TcpAcceptor.bind(layer4(worker), tcp.name(), address, ACCEPT_BACKLOG);
-            case UdpListener udp -> UdpSocketGroup.bind(layer4(worker), udp.name(), address);
+            case UdpListener udp -> UdpSocketGroup.bind(layer4(worker), udp.name(), address, udp.isIpv4Only());
         };
     }
 
@@ -284,9 +326,22 @@ final class ListenSocketFactory {
         switch (transport) {
             case EPOLL -> bootstrap.option(EpollChannelOption.SO_REUSEPORT, true);
             case IO_URING -> bootstrap.option(IoUringChannelOption.SO_REUSEPORT, true);
-            case NIO, AUTO -> {}
+            // Lets a reload bind the new socket of a port before it closes the old one.
+            case NIO, AUTO -> {
+                if (hasPortReuse()) {
+                    bootstrap.option(NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT), true);
+                }
+            }
         }
         return bootstrap;
+    }
+
+    private static boolean hasPortReuse() {
+        try (var socket = new Socket()) {
+            return socket.supportedOptions().contains(StandardSocketOptions.SO_REUSEPORT);
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     private static Channel opened(ProxyWorker worker, ChannelFuture future) throws IOException {

@@ -296,9 +296,14 @@ public final class Proxy implements AutoCloseable {
         return listener instanceof HttpListener http && http.passthrough() != null;
     }
 
-    /** Returns whether both listeners bind the same address. UDP and TCP ports are separate namespaces. */
+    /** Returns whether both listeners bind the same address, or all. UDP and TCP ports are separate namespaces. */
     private static boolean isOnPortOf(Listener other, Listener listener) {
-        return other.bind().equals(listener.bind()) && other instanceof UdpListener == listener instanceof UdpListener;
+        InetSocketAddress one = other.bind();
+        InetSocketAddress two = listener.bind();
+        boolean areWildcards =
+                one.getAddress().isAnyLocalAddress() && two.getAddress().isAnyLocalAddress();
+        return (areWildcards ? one.getPort() == two.getPort() : one.equals(two))
+                && other instanceof UdpListener == listener instanceof UdpListener;
     }
 
     /**

@@ -49,6 +49,7 @@ final class ListenerCompiler {
                 new UdpListener(
                         udp.name(),
                         udp.bind(),
+                        udp.isIpv4Only(),
                         shares(udp.shares()),
                         udp.idleTimeout(),
                         udp.sessions(),
@@ -74,6 +75,7 @@ final class ListenerCompiler {
         return new HttpListener(
                 config.name(),
                 config.bind(),
+                config.isIpv4Only(),
                 config.socketFile(),
                 tls,
                 new HeadLimits(limits.requestLineBytes(), limits.headBytes(), limits.headers()),
@@ -123,6 +125,7 @@ final class ListenerCompiler {
         return new TcpListener(
                 config.name(),
                 config.bind(),
+                config.isIpv4Only(),
                 config.socketFile(),
                 switch (config.target()) {
                     case ListenerConfig.Target.ToPool(var pool) -> new TcpListener.Target.ToPools(only(pool));

@@ -33,12 +33,18 @@ public sealed interface ListenerConfig {
 
     int DEFAULT_CONNECTIONS = 10_000;
 
+    /** Precedes the port of a listener on all IPv4 addresses. */
+    String IPV4 = "ipv4:";
+
     SourcePosition source();
 
     String name();
 
     /** An IP literal and a port; {@link SocketFile#ADDRESS} for a listener on a Unix socket. */
     InetSocketAddress bind();
+
+    /** Returns whether the address is {@code ipv4:PORT}. {@link #bind} then has {@code 0.0.0.0}. */
+    boolean isIpv4Only();
 
     /** Returns the Unix socket that the listener uses, or null. */
     default @Nullable SocketFile socketFile() {
@@ -67,7 +73,10 @@ public sealed interface ListenerConfig {
     /** Returns the address or the Unix socket as a configuration writes it. */
     default String address() {
         SocketFile file = socketFile();
-        return file == null ? AddressText.of(bind()) : file.address();
+        if (file != null) {
+            return file.address();
+        }
+        return isIpv4Only() ? IPV4 + bind().getPort() : AddressText.of(bind());
     }
 
     /** Returns this listener on another IP address or port. It must not use a Unix socket. */
@@ -75,13 +84,15 @@ public sealed interface ListenerConfig {
         if (socketFile() != null) {
             throw new IllegalStateException("listener " + name() + " uses a Unix socket");
         }
+        boolean isIpv4Only = isIpv4Only() && bind.getAddress().equals(bind().getAddress());
         return switch (this) {
-            case Http http -> http.toBuilder().bind(bind).build();
+            case Http http -> http.toBuilder().bind(bind).isIpv4Only(isIpv4Only).build();
             case Tcp tcp ->
                 new Tcp(
                         source(),
                         name(),
                         bind,
+                        isIpv4Only,
                         /* socketFile= */ null,
                         tcp.target,
                         tcp.proxyProtocolFrom,
@@ -90,13 +101,15 @@ public sealed interface ListenerConfig {
                         tcp.connections,
                         tcp.tls,
                         tcp.access);
-            case Udp udp -> new Udp(source(), name(), bind, udp.shares, udp.idleTimeout, udp.sessions, udp.access);
+            case Udp udp ->
+                new Udp(source(), name(), bind, isIpv4Only, udp.shares, udp.idleTimeout, udp.sessions, udp.access);
             case Kernel kernel -> new Kernel(source(), name(), bind, kernel.transport, kernel.dataPlane, kernel.pool);
             case RateLimit service ->
                 new RateLimit(
                         source(),
                         name(),
                         bind,
+                        isIpv4Only,
                         service.tls,
                         service.trustedProxies,
                         service.connections,
@@ -131,6 +144,7 @@ public sealed interface ListenerConfig {
             SourcePosition source,
             String name,
             InetSocketAddress bind,
+            boolean isIpv4Only,
             @Nullable SocketFile socketFile,
             Transport transport,
             boolean http2,
@@ -167,6 +181,7 @@ public sealed interface ListenerConfig {
         /** Returns a builder for a changed copy. */
         public Builder toBuilder() {
             return builder(source, name, bind, transport)
+                    .isIpv4Only(isIpv4Only)
                     .socketFile(socketFile)
                     .http2(http2)
                     .dropsUnderscores(dropsUnderscores)
@@ -245,6 +260,7 @@ public sealed interface ListenerConfig {
             private final SourcePosition source;
             private final String name;
             private InetSocketAddress bind;
+            private boolean isIpv4Only;
             private @Nullable SocketFile socketFile;
             private Transport transport;
             private boolean http2 = DEFAULT_HTTP2;
@@ -266,6 +282,11 @@ public sealed interface ListenerConfig {
 
             public Builder bind(InetSocketAddress bind) {
                 this.bind = bind;
+                return this;
+            }
+
+            public Builder isIpv4Only(boolean isIpv4Only) {
+                this.isIpv4Only = isIpv4Only;
                 return this;
             }
 
@@ -329,6 +350,7 @@ public sealed interface ListenerConfig {
                         source,
                         name,
                         bind,
+                        isIpv4Only,
                         socketFile,
                         transport,
                         http2,
@@ -366,6 +388,7 @@ public sealed interface ListenerConfig {
             SourcePosition source,
             String name,
             InetSocketAddress bind,
+            boolean isIpv4Only,
             @Nullable SocketFile socketFile,
             Target target,
             List<CidrBlock> proxyProtocolFrom,
@@ -400,6 +423,7 @@ public sealed interface ListenerConfig {
                     source,
                     name,
                     bind,
+                    /* isIpv4Only= */ false,
                     socketFile,
                     target,
                     proxyProtocolFrom,
@@ -537,6 +561,7 @@ public sealed interface ListenerConfig {
             SourcePosition source,
             String name,
             InetSocketAddress bind,
+            boolean isIpv4Only,
             List<Share> shares,
             Duration idleTimeout,
             int sessions,
@@ -558,7 +583,7 @@ public sealed interface ListenerConfig {
                 List<Share> shares,
                 Duration idleTimeout,
                 int sessions) {
-            this(source, name, bind, shares, idleTimeout, sessions, /* access= */ null);
+            this(source, name, bind, /* isIpv4Only= */ false, shares, idleTimeout, sessions, /* access= */ null);
         }
 
         @Override
@@ -592,6 +617,12 @@ public sealed interface ListenerConfig {
             }
         }
 
+        /** Always false: the rules are for the IP version of the address in any case. */
+        @Override
+        public boolean isIpv4Only() {
+            return false;
+        }
+
         @Override
         public String protocol() {
             return transport.word();
@@ -615,6 +646,7 @@ public sealed interface ListenerConfig {
             SourcePosition source,
             String name,
             InetSocketAddress bind,
+            boolean isIpv4Only,
             @Nullable RateLimitTls tls,
             List<CidrBlock> trustedProxies,
             int connections,

@@ -3,6 +3,7 @@ package io.headgate.configuration.read;
 import io.headgate.base.AddressText;
 import io.headgate.configuration.model.CidrBlock;
 import io.headgate.configuration.model.EndpointAddress;
+import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.network.NetworkReader;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.TextRule;
@@ -65,6 +66,24 @@ public final class AddressReader {
         } catch (InvalidPathException _) {
             return value.wrong(SOCKET.expected());
         }
+    }
+
+    /** Returns whether a listener's address is written as {@code ipv4:PORT}. */
+    static boolean isIpv4Only(@Nullable YamlValue value) {
+        return value != null
+                && value.node() instanceof Scalar scalar
+                && scalar.text().startsWith(ListenerConfig.IPV4);
+    }
+
+    /** Like {@link #bind}, and accepts {@code ipv4:PORT} too. */
+    static @Nullable InetSocketAddress listenerBind(YamlValue value) {
+        if (!isIpv4Only(value)) {
+            return bind(value);
+        }
+        int port = port(((Scalar) value.node()).text().substring(ListenerConfig.IPV4.length()));
+        return port == 0
+                ? value.wrong("ipv4: and a port, such as ipv4:8080 for all IPv4 addresses")
+                : new InetSocketAddress(literal(ALL_ADDRESSES), port);
     }
 
     /** An IP literal and a port; a port alone is taken on all addresses. */

@@ -87,7 +87,7 @@ public final class ListenerReader {
      * has taken its place in the configuration.
      */
     public static @Nullable YamlValue ownBind(YamlValue value) {
-        return AddressReader.isSocket(value) || AddressReader.bind(value) != null ? value : null;
+        return AddressReader.isSocket(value) || AddressReader.listenerBind(value) != null ? value : null;
     }
 
     @Nullable
@@ -104,7 +104,7 @@ public final class ListenerReader {
             socket = socketFile(section, written, entry, protocol);
             bind = socket == null ? null : SocketFile.ADDRESS;
         } else {
-            bind = written == null ? null : AddressReader.bind(written);
+            bind = written == null ? null : AddressReader.listenerBind(written);
             section.conflict("mode", "requires a Unix socket, such as bind: unix:/run/headgate/web.sock");
         }
         return switch (protocol) {
@@ -112,6 +112,10 @@ public final class ListenerReader {
             case TCP, UDP -> layer4(section, entry, bind, socket, protocol);
             case RATE_LIMIT -> inquiries.read(section, entry, bind);
         };
+    }
+
+    static boolean isIpv4Only(YamlSection section) {
+        return AddressReader.isIpv4Only(section.find("bind"));
     }
 
     private @Nullable SocketFile socketFile(YamlSection section, YamlValue bind, Named entry, Protocol protocol) {
@@ -178,6 +182,7 @@ public final class ListenerReader {
             return null;
         }
         return ListenerConfig.Http.builder(entry.keyAt(), entry.name(), bind, transport)
+                .isIpv4Only(isIpv4Only(section))
                 .socketFile(socket)
                 .http2(http2)
                 .dropsUnderscores(underscores.equals("drop"))
@@ -340,6 +345,7 @@ public final class ListenerReader {
                 entry.keyAt(),
                 entry.name(),
                 bind,
+                isIpv4Only(section),
                 socket,
                 target,
                 proxies,
@@ -386,7 +392,14 @@ public final class ListenerReader {
             return null;
         }
         return new ListenerConfig.Udp(
-                entry.keyAt(), entry.name(), bind, List.of(new ListenerConfig.Share(pool, 1)), idle, sessions, access);
+                entry.keyAt(),
+                entry.name(),
+                bind,
+                isIpv4Only(section),
+                List.of(new ListenerConfig.Share(pool, 1)),
+                idle,
+                sessions,
+                access);
     }
 
     private static void refuseHttp(YamlSection section, Protocol protocol) {

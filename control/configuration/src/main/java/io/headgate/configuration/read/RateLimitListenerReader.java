@@ -69,7 +69,14 @@ final class RateLimitListenerReader {
             return null;
         }
         return new ListenerConfig.RateLimit(
-                entry.keyAt(), entry.name(), bind, tls, trustedProxies, connections, descriptors);
+                entry.keyAt(),
+                entry.name(),
+                bind,
+                ListenerReader.isIpv4Only(section),
+                tls,
+                trustedProxies,
+                connections,
+                descriptors);
     }
 
     private @Nullable RateLimitTls tls(YamlSection section) {

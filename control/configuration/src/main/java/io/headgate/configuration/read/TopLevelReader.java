@@ -286,11 +286,10 @@ public final class TopLevelReader {
             }
         }
         for (ListenerConfig listener : listeners) {
-            String earlier = (listener.protocol().equals("udp") ? takenByUdp : taken)
-                    .take("listeners." + listener.name(), listener.bind());
+            String earlier = (listener.protocol().equals("udp") ? takenByUdp : taken).take(listener);
             Named entry = entries.get(listener.name());
             if (earlier != null && entry != null) {
-                String bind = BoundAddresses.shown(listener.bind());
+                String bind = listener.address();
                 entry.value()
                         .problems()
                         .error(

@@ -48,6 +48,7 @@ final class CaddyListeners {
         final Map<String, String> redirects = new LinkedHashMap<>();
         final Map<CaddySite, Set<String>> localAddresses = new HashMap<>();
         final OutputMap settings = new OutputMap();
+        boolean acceptsIpv6;
 
         Draft(int port, boolean isTls) {
             this.port = port;
@@ -143,6 +144,11 @@ final class CaddyListeners {
         if (draft.isTls != isTls) {
             throw site.block().invalid("port " + port + " cannot serve both HTTP and HTTPS");
         }
+        String own = address(bind, site);
+        draft.acceptsIpv6 |= own.isEmpty() ? !bind.startsWith("tcp4/") : own.contains(":");
+        if (own.isEmpty() && bind.startsWith("tcp6/") && site.interfaces().size() == 1) {
+            site.block().entry().differs("The listener accepts IPv4 clients too. Deny them, or bind one IPv6 address.");
+        }
         if (socket.length > 1) {
             draft.settings.put("mode", socket[1]);
         }
@@ -162,7 +168,9 @@ final class CaddyListeners {
     }
 
     private Served write(String bind, Draft draft) {
-        OutputMap listener = OutputMap.of("bind", bind).putAll(draft.settings);
+        boolean isIpv4Only = bind.startsWith(":") && !draft.acceptsIpv6;
+        OutputMap listener =
+                OutputMap.of("bind", isIpv4Only ? "0.0.0.0" + bind : bind).putAll(draft.settings);
         ClientAuthSettings clientAuth = null;
         if (draft.isTls) {
             addCertificates(listener.put("protocol", "https"), draft.sites);

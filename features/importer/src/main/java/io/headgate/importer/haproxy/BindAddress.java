@@ -16,6 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One address of a {@code bind} line.
@@ -103,7 +104,7 @@ record BindAddress(HaproxyDirective line, String bind, int port, KeywordOptions 
         }
         String[] parts = hostAndPort(address);
         String host = switch (parts[0]) {
-            case "", "*", "0" -> address.startsWith("ipv6@") ? "" : "0.0.0.0";
+            case "", "*", "0" -> !address.matches("(ipv6|tcp6)@.*") ? "0.0.0.0" : options.has("v6only") ? "[::]" : "";
             case "[::]" -> options.has("v6only") ? "[::]" : "";
             case "localhost" -> "127.0.0.1";
             default -> parts[0];
@@ -176,6 +177,11 @@ record BindAddress(HaproxyDirective line, String bind, int port, KeywordOptions 
     /** Returns whether the listener takes its port on all addresses. */
     boolean isWildcard() {
         return isWildcard("") || isWildcard("0.0.0.0") || isWildcard("[::]");
+    }
+
+    /** Returns whether this is a single address whose connections the listener on {@code wildcard} takes. */
+    boolean isCoveredBy(@Nullable BindAddress wildcard) {
+        return wildcard != null && !isWildcard() && !(bind.startsWith("[") && wildcard.isWildcard("0.0.0.0"));
     }
 
     /** Returns the IP address, in the form of the variable {@code local-address}. */

@@ -83,11 +83,10 @@ final class FrontendTranslator {
                                 all.add(new Bound(frontend, address, rules, isHttp(frontend, address, rules))));
             }
         }
-        Set<Integer> wildcardPorts = all.stream()
+        Map<Integer, BindAddress> wildcards = all.stream()
                 .map(Bound::address)
                 .filter(BindAddress::isWildcard)
-                .map(BindAddress::port)
-                .collect(Collectors.toSet());
+                .collect(Collectors.toMap(BindAddress::port, address -> address, (first, _) -> first));
         Map<Integer, List<Bound>> covered = new HashMap<>();
         List<Bound> listeners = new ArrayList<>();
         Set<String> taken = new HashSet<>();
@@ -95,14 +94,17 @@ final class FrontendTranslator {
             BindAddress address = bound.address();
             if (!taken.add(address.isWildcard() ? ":" + address.port() : address.bind())) {
                 address.line().entry().unsupported("Another frontend has this address. Merge the two.");
-            } else if (!address.isWildcard() && wildcardPorts.contains(address.port())) {
+            } else if (address.isCoveredBy(wildcards.get(address.port()))) {
                 covered.computeIfAbsent(address.port(), _ -> new ArrayList<>()).add(bound);
             } else {
                 listeners.add(bound);
             }
         }
-        listeners.forEach(
-                bound -> addListener(bound, covered.getOrDefault(bound.address().port(), List.of())));
+        listeners.forEach(bound -> addListener(
+                bound,
+                bound.address().isWildcard()
+                        ? covered.getOrDefault(bound.address().port(), List.of())
+                        : List.of()));
         actions.limits()
                 .join(groups.stream()
                         .map(group -> new TableLimits.Scope(group.routes(), group.addresses()))
@@ -115,6 +117,11 @@ final class FrontendTranslator {
         BindAddress address = bound.address();
         OutputMap listener =
                 OutputMap.of("bind", address.bind()).source(address.line().entry());
+        if (address.bind().startsWith("[::]:")) {
+            address.line()
+                    .entry()
+                    .differs("The listener accepts IPv4 clients too. Deny them, or bind one IPv6 address.");
+        }
         RequestBranch start = start(bound);
         List<PlannedRoute> routes =
                 bound.isHttp() ? http(start, listener) : new TcpFrontend(file, actions, start).addTo(listener);

@@ -114,7 +114,7 @@ final class NginxAccess {
     /**
      * Reports a deny list that IPv6 clients pass, if only Headgate lets them reach the server.
      *
-     * @param listens the server's directives for one listener
+     * @param listens the server's directives for a listener that has IPv6 because of other servers
      */
     void reportIpv6Clients(NginxScope server, List<NginxDirective> listens) {
         if (NginxListeners.Address.areAllAnyIpv4(listens)
@@ -125,8 +125,8 @@ final class NginxAccess {
                                         .filter(it -> it.name().matches("location|limit_except")))
                         .anyMatch(block -> ipv4DenyLists.computeIfAbsent(block, NginxAccess::deniesOnlyIpv4))) {
             listens.forEach(listen -> listen.entry()
-                    .differs("Headgate accepts IPv6 clients too, and the server's deny list of IPv4 networks lets them"
-                            + " in. Deny their networks too, or bind to one IPv4 address."));
+                    .differs("IPv6 clients of this port reach this server too, and its deny list of IPv4 networks"
+                            + " lets them in. Deny their networks too, or bind to one IPv4 address."));
         }
     }
 

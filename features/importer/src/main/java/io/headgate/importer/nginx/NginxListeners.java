@@ -78,6 +78,16 @@ final class NginxListeners {
             return listens.stream().allMatch(listen -> of(listen).host().equals(ANY_IPV4));
         }
 
+        /** Reports a socket that nginx has on all IPv6 addresses, and on none of IPv4. */
+        static void reportIpv4Clients(List<NginxDirective> listens) {
+            if (listens.stream()
+                    .allMatch(listen ->
+                            of(listen).host().equals(ANY_IPV6) && !listen.args().contains("ipv6only=off"))) {
+                listens.forEach(listen -> listen.entry()
+                        .differs("The listener accepts IPv4 clients too. Deny them, or bind one IPv6 address."));
+            }
+        }
+
         /** Returns the value of {@code bind} for the listen directives of this socket. */
         String bind(List<NginxDirective> listens) {
             return port == 0 ? host : (areAllAnyIpv4(listens) ? ANY_IPV4 : host) + ":" + port;
@@ -145,13 +155,22 @@ final class NginxListeners {
         sockets.forEach((address, listens) -> {
             if (address.host().isEmpty()) {
                 listeners.addAll(wildcardListener(address, listens, sockets));
-            } else if (!sockets.containsKey(new Address("", address.port()))) {
+            } else if (!isCovered(address, sockets)) {
                 listeners.add(listener(address, listens, List.of()));
             }
         });
         translation.listensForQuic = !quic.isEmpty();
         quic.forEach(listen -> ResponseFilters.attempt(() -> reportQuic(listen, listeners)));
         return listeners;
+    }
+
+    /** Whether the listener for all addresses of a port takes the connections to a single address. */
+    private static boolean isCovered(Address single, Map<Address, List<Listen>> sockets) {
+        List<Listen> wildcard = sockets.get(new Address("", single.port()));
+        return wildcard != null
+                && !(single.host().startsWith("[")
+                        && Address.areAllAnyIpv4(
+                                wildcard.stream().map(Listen::directive).toList()));
     }
 
     /** Clients fall back from HTTP/3 to TLS over TCP, if the port has that. */
@@ -170,31 +189,22 @@ final class NginxListeners {
      */
     private List<NginxListener> wildcardListener(
             Address wildcard, List<Listen> listens, Map<Address, List<Listen>> sockets) {
-        boolean isOnlyIpv4 = listens.stream()
-                .allMatch(listen -> Address.of(listen.directive()).host().equals(ANY_IPV4));
         Map<String, List<Listen>> parts = new LinkedHashMap<>();
         sockets.forEach((address, own) -> {
-            if (address.port() != wildcard.port() || address.host().isEmpty()) {
+            if (address.port() != wildcard.port() || address.host().isEmpty() || !isCovered(address, sockets)) {
                 return;
             }
             for (Listen listen : own) {
                 parts.computeIfAbsent(address.canonicalHost(listen.directive()), _ -> new ArrayList<>())
                         .add(listen);
-                if (isOnlyIpv4 && address.host().startsWith("[")) {
-                    listen.directive().entry().differs("The listener accepts connections to all IPv6 addresses.");
-                }
             }
         });
-        boolean hasIpv6 = parts.keySet().stream().anyMatch(address -> address.contains(":"));
         parts.values().removeIf(own -> isRedundant(own, listens));
         List<Listen> sharing = parts.values().stream()
                 .filter(own -> canShare(own, listens))
                 .flatMap(List::stream)
                 .toList();
         NginxListener whole = listener(wildcard, listens, sharing);
-        if (hasIpv6) {
-            translation.output.document().map("listeners").map(whole.name()).put("bind", ":" + wildcard.port());
-        }
         List<NginxListener> listeners = new ArrayList<>(List.of(whole));
         parts.forEach((address, own) -> {
             boolean isDenied = !canShare(own, listens);
@@ -307,10 +317,15 @@ final class NginxListeners {
             tls.addTo(listener.put("protocol", "https"));
             translation.clearTextRedirects.addTo(listener, address.port(), servers);
         }
-        listens.stream()
-                .collect(Collectors.groupingBy(
-                        Listen::server, LinkedHashMap::new, Collectors.mapping(Listen::directive, Collectors.toList())))
-                .forEach(translation.access::reportIpv6Clients);
+        Address.reportIpv4Clients(directives);
+        if (!Address.areAllAnyIpv4(directives)) {
+            listens.stream()
+                    .collect(Collectors.groupingBy(
+                            Listen::server,
+                            LinkedHashMap::new,
+                            Collectors.mapping(Listen::directive, Collectors.toList())))
+                    .forEach(translation.access::reportIpv6Clients);
+        }
         servers.forEach(server -> server.use("http2"));
         if (servers.stream().allMatch(server -> server.value("http2", "on").equals("off"))) {
             listener.put("http2", false);

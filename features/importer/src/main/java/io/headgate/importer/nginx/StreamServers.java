@@ -140,7 +140,7 @@ final class StreamServers {
             terminateTls(server, listener, listens.getFirst());
         }
         listener.map("access").putAll(NginxAccess.ofStream(server));
-        translation.access.reportIpv6Clients(server, listens);
+        NginxListeners.Address.reportIpv4Clients(listens);
         server.all("access_log").stream()
                 .filter(log -> !log.use().arg(0).equals("off"))
                 .forEach(log -> log.entry().differs("Headgate counts TCP and UDP sessions, but does not log them."));

@@ -97,7 +97,7 @@ final class DeployedFormsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-    bind *:${P}; http-request set-header A %[dst_port]  | !env "0.0.0.0:${P}"
+    bind *:${P}; http-request set-header A %[dst_port]  | !env "ipv4:${P}"
     bind "${A}:81"                                      | !env "${A}:81"
     bind "$B",:81                                       | !env "${B}"
     bind :443 ssl crt "${D}/a.pem"                      | !env "${D}/a.pem"

@@ -251,7 +251,8 @@ final class NginxDeploymentTest {
         "listen [::]:80; deny 192.0.2.1;, false"
     })
     void aDenyListThatIpv6ClientsWouldPassIsReported(String directives, boolean isReported) throws IOException {
-        List<String> differences = reported("server { listen 80; " + directives + " }", Verdict.DIFFERS);
+        List<String> differences = reported(
+                "server { listen 80; " + directives + " } server { listen [::]:80; server_name b; }", Verdict.DIFFERS);
 
         assertThat(differences.contains("listen 80")).isEqualTo(isReported);
     }
@@ -308,8 +309,8 @@ final class NginxDeploymentTest {
     }
 
     @Test
-    void anIpv6AddressSharesTheListenerForAllIpv4Addresses() throws IOException {
+    void anIpv6AddressHasItsOwnListenerBesideAllIpv4Addresses() throws IOException {
         assertThat(output("server { listen 80; return 401; } server { listen [::1]:80; location / { " + PASS + " } }"))
-                .contains("bind: :80", "${local-address}", "pool:");
+                .contains("bind: ipv4:80", "bind: [::1]:80", "pool:");
     }
 }

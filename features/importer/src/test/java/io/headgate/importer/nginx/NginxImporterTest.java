@@ -87,7 +87,7 @@ final class NginxImporterTest {
                 .isEqualTo("""
                 # Imported from nginx.conf.
                 listeners:
-                  http: { bind: "0.0.0.0:80", timeouts: { head: 1m, idle: 75s, body: 1m }, header-underscores: drop }\
+                  http: { bind: "ipv4:80", timeouts: { head: 1m, idle: 75s, body: 1m }, header-underscores: drop }\
                   # nginx.conf:1
                 hosts:
                   app.example.com:  # nginx.conf:1: server

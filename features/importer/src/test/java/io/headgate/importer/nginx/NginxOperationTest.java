@@ -336,7 +336,7 @@ final class NginxOperationTest {
     @Test
     void eachPortOfARangeBecomesAListener() throws IOException {
         assertThat(output("stream { server { listen 7000-7001; proxy_pass 10.0.0.1:$server_port; } }"))
-                .contains("0.0.0.0:7000", "0.0.0.0:7001", "10.0.0.1:7000", "10.0.0.1:7001");
+                .contains("ipv4:7000", "ipv4:7001", "10.0.0.1:7000", "10.0.0.1:7001");
     }
 
     @Test

@@ -81,10 +81,10 @@ final class ConfigurationMerger {
         }
         Function<ListenerConfig, BoundAddresses> taken =
                 listener -> listener.protocol().equals("udp") ? udp : tcp;
-        base.listeners().forEach(own -> taken.apply(own).take("listeners." + own.name(), own.bind()));
+        base.listeners().forEach(own -> taken.apply(own).take(own));
         Map<ConfigPart, String> found = new LinkedHashMap<>();
         for (ListenerConfig listener : listeners) {
-            String earlier = taken.apply(listener).take("listeners." + listener.name(), listener.bind());
+            String earlier = taken.apply(listener).take(listener);
             if (earlier != null) {
                 found.put(
                         ConfigPart.of(listener),

@@ -81,7 +81,7 @@ public final class RateLimitListeners implements AutoCloseable {
                     change.add(config);
                 }
             }
-            change.giveUpOthers();
+            change.giveUp(change.othersThen);
             return change;
         } catch (IOException | RuntimeException failed) {
             change.close();
@@ -105,16 +105,16 @@ public final class RateLimitListeners implements AutoCloseable {
         private final List<RateLimitServer> bound = new ArrayList<>();
         private final Set<InetSocketAddress> othersThen;
 
-        /** What answered at addresses that the data plane is to have, by the names of their listeners. */
+        /** The servers that were closed to free their addresses, by the names of their listeners. */
         private final Map<String, RateLimitServer> givenUp = new LinkedHashMap<>();
 
         private Change(Set<InetSocketAddress> othersThen) {
             this.othersThen = othersThen;
         }
 
-        private void giveUpOthers() {
+        private void giveUp(Set<InetSocketAddress> addresses) {
             serving.forEach((name, server) -> {
-                if (othersThen.contains(server.wanted())) {
+                if (addresses.contains(server.wanted())) {
                     server.giveUp();
                     givenUp.put(name, server);
                 }
@@ -125,7 +125,10 @@ public final class RateLimitListeners implements AutoCloseable {
             var admitted = new Admitted(tls(config), clients(config), config.connections());
             RateLimitServer server = at(config);
             if (server == null) {
-                List<Integer> sockets = handedOver.take(InheritedSockets.Kind.TCP, config.bind());
+                giveUp(Set.of(config.bind())); // a server there has other IP versions
+                List<Integer> sockets = config.isIpv4Only()
+                        ? handedOver.take(InheritedSockets.Kind.TCP, config.bind(), /* acceptsIpv6= */ false)
+                        : handedOver.take(InheritedSockets.Kind.TCP, config.bind());
                 server =
                         new RateLimitServer(config, admitted, sockets, others.contains(config.bind()), loops(), limits);
                 bound.add(server);
@@ -152,7 +155,7 @@ public final class RateLimitListeners implements AutoCloseable {
 
         @Override
         public void close() {
-            bound.forEach(RateLimitServer::leave);
+            bound.forEach(givenUp.isEmpty() ? RateLimitServer::leave : RateLimitServer::giveUp);
             if (!givenUp.isEmpty()) {
                 answerAgain();
             }

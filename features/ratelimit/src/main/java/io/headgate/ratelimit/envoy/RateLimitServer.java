@@ -5,7 +5,6 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.headgate.configuration.model.ListenerConfig;
-import io.headgate.configuration.read.BoundAddresses;
 import io.headgate.handover.BindRetry;
 import io.headgate.ratelimit.RateLimits;
 import io.headgate.ratelimit.envoy.RateLimitAcceptor.Admitted;
@@ -13,9 +12,11 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.channels.spi.SelectorProvider;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -41,6 +42,7 @@ final class RateLimitServer {
     private static final Duration PING_LEAST = Duration.ofSeconds(5);
 
     private final InetSocketAddress wanted;
+    private final boolean isIpv4Only;
     private final Server server;
     private final Queue<RateLimitAcceptor> entrances = new ConcurrentLinkedQueue<>();
     private final List<ServerChannel> channels = new CopyOnWriteArrayList<>();
@@ -70,6 +72,7 @@ final class RateLimitServer {
             RateLimits limits)
             throws IOException {
         wanted = config.bind();
+        isIpv4Only = config.isIpv4Only();
         this.config = config;
         this.admitted = admitted;
         var service = new RateLimitService(limits, () -> descriptors, counts, System::nanoTime);
@@ -96,16 +99,14 @@ final class RateLimitServer {
         } catch (IOException e) {
             Throwable why = e.getCause() == null ? e : e.getCause();
             throw new IOException(
-                    "listeners." + config.name() + ".bind: " + BoundAddresses.shown(wanted) + ": " + why.getMessage()
+                    "listeners." + config.name() + ".bind: " + config.address() + ": " + why.getMessage()
                             + ". Use an address of this machine and a free port.",
                     e);
         }
     }
 
     private ServerChannel channel(@Nullable Integer socket, boolean isShared) {
-        ServerChannel channel = socket != null
-                ? new EpollServerSocketChannel(socket)
-                : Epoll.isAvailable() ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+        ServerChannel channel = socket != null ? new EpollServerSocketChannel(socket) : unboundChannel();
         if (isShared && channel instanceof EpollServerSocketChannel epoll) {
             epoll.config().setReusePort(true);
         }
@@ -116,9 +117,18 @@ final class RateLimitServer {
         return channel;
     }
 
+    private ServerChannel unboundChannel() {
+        if (!isIpv4Only) {
+            return Epoll.isAvailable() ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+        }
+        return Epoll.isAvailable()
+                ? new EpollServerSocketChannel(SocketProtocolFamily.INET)
+                : new NioServerSocketChannel(SelectorProvider.provider(), SocketProtocolFamily.INET);
+    }
+
     /** Whether a configuration wants it where it is. */
     boolean fits(ListenerConfig.RateLimit config) {
-        return config.bind().equals(wanted);
+        return config.bind().equals(wanted) && config.isIpv4Only() == isIpv4Only;
     }
 
     /** Answers by this configuration, and accepts if it did not yet. */
@@ -152,7 +162,7 @@ final class RateLimitServer {
     }
 
     RateLimitListenerRow row(String name) {
-        return counts.row(name, BoundAddresses.shown(wanted));
+        return counts.row(name, config.address());
     }
 
     /** Listens no more, and tells Envoys to ask elsewhere. Questions that are under way are answered. */

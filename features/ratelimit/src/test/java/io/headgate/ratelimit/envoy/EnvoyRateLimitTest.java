@@ -4,6 +4,8 @@ import static io.headgate.ratelimit.envoy.EnvoyClient.OK;
 import static io.headgate.ratelimit.envoy.EnvoyClient.OVER_LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
@@ -22,9 +24,12 @@ import io.headgate.ratelimit.envoy.EnvoyClient.Said;
 import io.headgate.testkit.FreePorts;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.StandardSocketOptions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -371,6 +376,30 @@ class EnvoyRateLimitTest {
         }
         try (EnvoyClient envoy = envoy()) {
             assertThat(envoy.ask("shop", client).code()).isEqualTo(OK);
+        }
+    }
+
+    @Test
+    void aReloadClosesAndOpensIpv6() throws Exception {
+        InetAddress ipv6 = InetAddress.ofLiteral("::1");
+        assumeTrue(NetworkInterface.getByInetAddress(ipv6) != null);
+        for (String host : List.of("ipv4", "", "ipv4")) {
+            Configuration configuration = read("""
+                    listeners:
+                      envoys:
+                        bind: "%s:%d"
+                        protocol: rate-limit
+                        trusted-proxies: [127.0.0.1/32]
+                        domains: { shop: [{ descriptor: [user], limit: a }] }
+                    limits: { a: { key: user, rate: 9/s } }
+                    """.formatted(host, port));
+            try (RateLimitListeners.Change change = listeners.prepare(configuration)) {
+                change.commit();
+            }
+
+            new Socket("127.0.0.1", port).close();
+            assertThat(catchThrowable(() -> new Socket(ipv6, port).close()) instanceof ConnectException)
+                    .isEqualTo(host.equals("ipv4"));
         }
     }
 

@@ -16,6 +16,7 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
@@ -33,6 +34,7 @@ import io.netty.channel.uring.IoUringSocketChannel;
 import io.netty.util.internal.PlatformDependent;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
+import java.nio.channels.spi.SelectorProvider;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -110,6 +112,15 @@ public enum IoTransport {
             case EPOLL -> EpollServerSocketChannel::new;
             case IO_URING -> IoUringServerSocketChannel::new;
             case NIO, AUTO -> NioServerSocketChannel::new;
+        };
+    }
+
+    /** Like {@link #serverChannels}, for {@code AF_INET} sockets. Netty's io_uring transport cannot create them. */
+    public ChannelFactory<? extends ServerChannel> ipv4ServerChannels() {
+        return switch (resolve()) {
+            case EPOLL -> () -> new EpollServerSocketChannel(SocketProtocolFamily.INET);
+            case IO_URING -> throw new IllegalStateException("io_uring has no IPv4-only server channel");
+            case NIO, AUTO -> () -> new NioServerSocketChannel(SelectorProvider.provider(), SocketProtocolFamily.INET);
         };
     }
 

@@ -72,6 +72,7 @@ public final class Layer4Listeners {
     private UdpWorkerListener adopt(UdpListener next) {
         UdpWorkerListener running = udp.get(next.name());
         if (running == null || !running.listener().sharesSocketsWith(next)) {
+            udp.values().forEach(other -> other.yieldTo(next));
             return new UdpWorkerListener(worker, next, worker.listenerStats(next.name()));
         }
         running.adopt(next);

@@ -11,6 +11,7 @@ import io.netty.channel.IoRegistration;
 import io.netty.channel.epoll.EpollIoHandle;
 import io.netty.channel.epoll.EpollIoOps;
 import io.netty.channel.epoll.LinuxSocket;
+import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.unix.FileDescriptor;
 import io.netty.channel.unix.Socket;
 import java.io.IOException;
@@ -69,9 +70,10 @@ final class UdpListenSocket implements EpollIoHandle {
         kernelDrops = new KernelDropMonitor(socket, worker.wheel(), count -> dropped(DropReason.RECEIVE_BUFFER, count));
     }
 
-    /** Binds a socket that shares its port with the other workers. A wildcard address covers IPv4 and IPv6. */
-    static UdpListenSocket bind(ProxyWorker worker, InetSocketAddress address) throws IOException {
-        LinuxSocket socket = LinuxSocket.newSocketDgram();
+    /** Binds a socket that shares its port with the other workers. */
+    static UdpListenSocket bind(ProxyWorker worker, InetSocketAddress address, boolean isIpv4Only) throws IOException {
+        LinuxSocket socket =
+                isIpv4Only ? LinuxSocket.newSocketDgram(SocketProtocolFamily.INET) : LinuxSocket.newSocketDgram();
         try {
             socket.setReuseAddress(true);
             socket.setReusePort(true);

@@ -29,10 +29,14 @@ public final class UdpSocketGroup implements ListenSocket {
     }
 
     /** Binds a socket. Datagrams queue in the kernel until {@link #open}. */
-    public static UdpSocketGroup bind(Layer4Listeners listeners, String listener, InetSocketAddress address)
+    public static UdpSocketGroup bind(
+            Layer4Listeners listeners, String listener, InetSocketAddress address, boolean isIpv4Only)
             throws IOException {
         return new UdpSocketGroup(
-                listeners, listener, List.of(UdpListenSocket.bind(listeners.worker(), address)), /* paused= */ false);
+                listeners,
+                listener,
+                List.of(UdpListenSocket.bind(listeners.worker(), address, isIpv4Only)),
+                /* paused= */ false);
     }
 
     /**

@@ -61,6 +61,9 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
 
     private boolean draining;
 
+    /** Whether the sockets must close as soon as the listener is retired. */
+    private boolean skipsDrain;
+
     /** Whether a handover is using the sessions' descriptors. They are then neither evicted nor expired. */
     private boolean isPaused;
 
@@ -88,6 +91,15 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
     /** Switches to a new configuration. Sessions keep their endpoints. */
     void adopt(UdpListener next) {
         listener = next;
+    }
+
+    /** Notes a listener of the next configuration, whose datagrams must not go to these sockets while they drain. */
+    void yieldTo(UdpListener next) {
+        // The kernel prefers an IPv4 socket to a dual-stack one.
+        skipsDrain |= listener.isIpv4Only()
+                && !next.isIpv4Only()
+                && next.bind().getAddress().isAnyLocalAddress()
+                && next.bind().getPort() == listener.bind().getPort();
     }
 
     UdpListener listener() {
@@ -356,7 +368,7 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
     void retire(long nowNanos) {
         sockets.forEach(UdpListenSocket::receiveBacklog);
         draining = true;
-        endNanos = nowNanos + listener.drain().toNanos();
+        endNanos = skipsDrain ? nowNanos : nowNanos + listener.drain().toNanos();
         endSessions(nowNanos);
     }
 

@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 public record HttpListener(
         String name,
         InetSocketAddress bind,
+        boolean isIpv4Only,
         @Nullable SocketFile socketFile,
         @Nullable ServerTls tls,
         HeadLimits headLimits,
@@ -84,6 +85,7 @@ public record HttpListener(
         this(
                 name,
                 bind,
+                /* isIpv4Only= */ false,
                 /* socketFile= */ null,
                 tls,
                 headLimits,

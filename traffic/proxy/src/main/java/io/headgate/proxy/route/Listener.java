@@ -14,6 +14,9 @@ public sealed interface Listener permits HttpListener, TcpListener, UdpListener 
     /** Returns the bind address. A listener whose address, name or kind changes is closed and reopened. */
     InetSocketAddress bind();
 
+    /** Returns whether {@link #bind}, which is then {@code 0.0.0.0}, excludes IPv6. */
+    boolean isIpv4Only();
+
     /** Returns the Unix socket that the listener uses, or null. With one, {@link #bind} is a placeholder. */
     default @Nullable SocketFile socketFile() {
         return null;
@@ -24,6 +27,7 @@ public sealed interface Listener permits HttpListener, TcpListener, UdpListener 
         return getClass() == other.getClass()
                 && name().equals(other.name())
                 && bind().equals(other.bind())
+                && isIpv4Only() == other.isIpv4Only()
                 && Objects.equals(socketPath(this), socketPath(other));
     }
 

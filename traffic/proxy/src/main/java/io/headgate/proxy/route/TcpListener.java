@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public record TcpListener(
         String name,
         InetSocketAddress bind,
+        boolean isIpv4Only,
         @Nullable SocketFile socketFile,
         Target target,
         CidrSet proxyProtocolFrom,
@@ -58,6 +59,7 @@ public record TcpListener(
         this(
                 name,
                 bind,
+                /* isIpv4Only= */ false,
                 /* socketFile= */ null,
                 target,
                 proxyProtocolFrom,

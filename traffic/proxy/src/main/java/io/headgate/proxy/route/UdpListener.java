@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public record UdpListener(
         String name,
         InetSocketAddress bind,
+        boolean isIpv4Only,
         PoolShares pools,
         Duration idle,
         int maxSessions,

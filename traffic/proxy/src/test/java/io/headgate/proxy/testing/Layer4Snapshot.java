@@ -159,6 +159,7 @@ public final class Layer4Snapshot {
         UdpListener listener = new UdpListener(
                 SnapshotBuilder.LISTENER,
                 bind,
+                /* isIpv4Only= */ false,
                 only(SnapshotBuilder.POOL),
                 idle,
                 maxConnections,

@@ -281,6 +281,7 @@ public final class SnapshotBuilder {
         HttpListener listener = new HttpListener(
                 LISTENER,
                 bind,
+                /* isIpv4Only= */ false,
                 /* socketFile= */ null,
                 serverTls,
                 headLimits,

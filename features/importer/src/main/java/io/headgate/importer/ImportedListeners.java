@@ -1,0 +1,30 @@
+package io.headgate.importer;
+
+import io.headgate.configuration.model.ListenerConfig;
+import io.headgate.importer.output.OutputConfig;
+import io.headgate.importer.output.OutputMap;
+
+/** Adjusts the listeners of any import where Headgate's defaults would admit other clients than the source does. */
+final class ImportedListeners {
+    private static final String ANY_IPV4 = "0.0.0.0:";
+
+    private ImportedListeners() {}
+
+    static void adjust(OutputConfig config) {
+        for (Object value : config.document().map("listeners").entries().values()) {
+            if (value instanceof OutputMap listener) {
+                keepIpVersions(listener);
+            }
+        }
+    }
+
+    /** The importers write {@code 0.0.0.0:80} for all IPv4 addresses, and {@code :80} for both IP versions. */
+    private static void keepIpVersions(OutputMap listener) {
+        String bind = String.valueOf(listener.get("bind"));
+        if (bind.startsWith(ANY_IPV4)) {
+            listener.put("bind", ListenerConfig.IPV4 + bind.substring(ANY_IPV4.length()));
+        } else if (bind.startsWith(":") && "tcp".equals(listener.get("protocol"))) {
+            listener.put("bind", "[::]" + bind);
+        }
+    }
+}

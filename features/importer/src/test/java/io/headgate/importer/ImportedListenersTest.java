@@ -1,0 +1,83 @@
+package io.headgate.importer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.importer.caddy.CaddyImporter;
+import io.headgate.importer.haproxy.HaproxyImporter;
+import io.headgate.importer.nginx.NginxImporter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests that imported listeners admit the clients that the source admits. */
+final class ImportedListenersTest {
+    private static final Pattern BIND = Pattern.compile("(?m)^[^#\\n]*bind: \"?([^\",\\s]+)");
+
+    @TempDir
+    private Path directory = Path.of("");
+
+    /** Imports the lines of one server, frontend or Caddyfile. */
+    private ImportResult imported(String kind, String lines) throws IOException {
+        Path file = directory.resolve("source");
+        String split = lines.replace("; ", "\n");
+        ImportResult result = switch (kind) {
+            case "nginx" ->
+                ImportResult.of(
+                        new NginxImporter(),
+                        Files.writeString(
+                                file, "server { " + lines + "; location / { proxy_pass http://10.0.0.1; } }"));
+            case "stream" ->
+                ImportResult.of(
+                        new NginxImporter(),
+                        Files.writeString(
+                                file, "events {} stream { server { " + lines + "; proxy_pass 10.0.0.1:1; } }"));
+            case "haproxy" ->
+                ImportResult.of(
+                        new HaproxyImporter(),
+                        Files.writeString(file, "listen a\n" + split + "\nserver a 10.0.0.1:1\n"));
+            default -> ImportResult.of(new CaddyImporter(), Files.writeString(file, split + "\n"));
+        };
+        assertThat(result.isValid())
+                .as("%s%n%s", result.problems(), result.yaml())
+                .isTrue();
+        return result;
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            nginx   | listen 80; deny 10.0.0.1                 | ipv4:80          | false
+            nginx   | listen 80; listen [::]:80                | :80              | false
+            nginx   | listen 80; listen [::1]:80               | ipv4:80 [::1]:80 | false
+            nginx   | listen [::]:80                           | :80              | true
+            nginx   | listen [::]:80 ipv6only=off              | :80              | false
+            stream  | listen 53 udp                            | ipv4:53          | false
+            stream  | listen 80; listen [::]:80                | [::]:80          | false
+            stream  | listen [::]:53 udp                       | :53              | true
+            haproxy | mode http; bind *:80                     | ipv4:80          | false
+            haproxy | mode http; bind :80,[::1]:80             | ipv4:80 [::1]:80 | false
+            haproxy | mode http; bind :80; bind :::80 v6only   | :80              | false
+            haproxy | mode http; bind :::80 v6only             | [::]:80          | true
+            haproxy | bind :::80                               | [::]:80          | false
+            caddy   | :80; bind 0.0.0.0; respond ok            | :80              | false
+            caddy   | :80; bind tcp4/0.0.0.0; respond ok       | ipv4:80          | false
+            caddy   | :80; bind tcp6/[::]; respond ok          | :80              | true
+            """)
+    void aListenerHasTheIpVersionsOfTheSourceOrIsReported(String kind, String lines, String binds, boolean isReported)
+            throws IOException {
+        ImportResult result = imported(kind, lines);
+
+        assertThat(BIND.matcher(result.yaml())
+                        .results()
+                        .map(found -> found.group(1))
+                        .collect(Collectors.joining(" ")))
+                .isEqualTo(binds);
+        assertThat(result.findings().stream()
+                        .anyMatch(finding -> finding.message().matches(".*IPv[46] clients.*")))
+                .isEqualTo(isReported);
+    }
+}
