@@ -397,7 +397,7 @@ class EnvoyRateLimitTest {
                 change.commit();
             }
 
-            new Socket("127.0.0.1", port).close();
+            new Socket(InetAddress.ofLiteral("127.0.0.1"), port).close();
             assertThat(catchThrowable(() -> new Socket(ipv6, port).close()) instanceof ConnectException)
                     .isEqualTo(host.equals("ipv4"));
         }
