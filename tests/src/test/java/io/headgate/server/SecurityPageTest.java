@@ -80,6 +80,7 @@ class SecurityPageTest {
             entry("`X-Accel-Redirect`", "InternalRedirectTest accelRedirectNeedsTheKeyAndAnInternalRouteOfTheSameHost"),
             entry("A path that `not`", "RouteTableTest noSpellingOfAnExcludedPathGetsTheRoute"),
             entry("Unless `strict-paths`", "RouteConditionsTrafficTest aRestrictedRouteIsProtectedByDefault"),
+            entry("A file test follows", "FilesFilterTest aFixedNameThatLinksOutOfTheRootIsNeverPassedOverOrServed"),
             entry("Neither a path nor", "FilesFilterTest noPathLeavesTheRootOrReachesAHiddenOrProtectedFile"),
             entry("A directory listing", "FilesFilterTest aListingHasOnlyWhatTheRouteWouldServe"),
             entry(

@@ -68,6 +68,11 @@ final class RouteSurroundings implements RouteScope {
     }
 
     @Override
+    public boolean isShared() {
+        return files.isFromOthers();
+    }
+
+    @Override
     public @Nullable CidrBlock network(YamlValue value) {
         return AddressReader.cidr(value);
     }

@@ -55,8 +55,8 @@ record FileCheck(Kind kind, DocumentRoot.RootedPath file) {
 
     /** Returns the value of {@code files}, without the targets for the two results. */
     OutputMap files(SymbolicRequest request, NginxDirective test) {
-        // Links out of the root count as missing, so a test for a marker file may fail open.
-        if (test.args().stream().noneMatch(REQUESTED_FILE.asPredicate())) {
+        // For a name with variables, links out of the root count as missing, so a test for a marker may fail open.
+        if (!file.path().isLiteral() && test.args().stream().noneMatch(REQUESTED_FILE.asPredicate())) {
             test.entry()
                     .differs("The file counts as missing if a symbolic link leads out of " + file.root()
                             + ". For such a link, list its target's directory in files.symlinks.");

@@ -84,7 +84,12 @@ final class NginxOperationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"/srv/flags/down, true", "$document_root/down.html, true", "$request_filename, false"})
+    @CsvSource({
+        "/srv/flags/$host, true",
+        "/srv/flags/down, false",
+        "$document_root/down.html, false",
+        "$request_filename, false"
+    })
     void aTestForAMarkerFileReportsThatLinksCountAsMissing(String file, boolean isReported) throws IOException {
         String text = "location / { root /nowhere; if (-f " + file + ") { return 503; } " + PASS + " }";
 

@@ -7,8 +7,13 @@ import io.headgate.proxy.files.StaticSite.Candidate;
 import io.headgate.proxy.template.Template;
 import java.io.IOException;
 
-/** Tests whether any candidate of a {@link SiteLookup} exists, without opening it or searching for an index file. */
-record ExistenceLookup(SiteLookup search) implements FileLookup {
+/**
+ * Tests whether any candidate of a {@link SiteLookup} exists, without opening it or searching for an index file.
+ *
+ * @param followsFixedLinks whether a name without variables may be a link out of the root. Otherwise such a link fails
+ *     the test, because either result could be the one that grants access
+ */
+record ExistenceLookup(SiteLookup search, boolean followsFixedLinks) implements FileLookup {
     @Override
     public FileRoot root() {
         return search.root();
@@ -24,15 +29,20 @@ record ExistenceLookup(SiteLookup search) implements FileLookup {
         for (int i = 0; i < search.paths().size(); i++) {
             String path = search.paths().get(i);
             Candidate candidate = search.site().candidates().get(i);
+            int escapes = directory.escapes();
             if (!path.equals(SiteLookup.UNSERVABLE) && exists(directory, path, candidate)) {
                 return new FileLookupResult.Exists(directory.realDirectory());
             }
+            if (candidate.literal() && directory.escapes() > escapes) {
+                return FileLookupResult.Forbidden.FIXED_LINK_OUTSIDE_ROOT;
+            }
         }
-        return directory.sawEscape() ? Missing.LINK_OUTSIDE_ROOT : Missing.NO_FILE;
+        return directory.escapes() > 0 ? Missing.LINK_OUTSIDE_ROOT : Missing.NO_FILE;
     }
 
-    private static boolean exists(FileRoot.Resolved directory, String path, Candidate candidate) throws IOException {
-        try (Target target = directory.find(path)) {
+    private boolean exists(FileRoot.Resolved directory, String path, Candidate candidate) throws IOException {
+        try (Target target =
+                candidate.literal() && followsFixedLinks ? directory.findAnywhere(path) : directory.find(path)) {
             Kind kind = target == null ? null : target.kind();
             return kind == Kind.DIRECTORY
                     ? takesDirectory(candidate)

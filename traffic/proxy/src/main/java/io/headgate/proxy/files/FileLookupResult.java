@@ -36,6 +36,10 @@ sealed interface FileLookupResult
     }
 
     record Forbidden(LocalResponse response) implements FileLookupResult {
+        /** Ends a search at a fixed name, such as that of a maintenance page, which must not be passed over. */
+        static final Forbidden FIXED_LINK_OUTSIDE_ROOT =
+                new Forbidden(LocalResponse.error(404, Missing.LINK_OUTSIDE_ROOT.reason()));
+
         static final Forbidden UNREADABLE = new Forbidden(LocalResponse.error(403, "file-permission"));
     }
 

@@ -76,7 +76,7 @@ public final class FileRoot {
     final class Resolved {
         private final String realDirectory;
         private final List<String> absent = new ArrayList<>();
-        private boolean sawEscape;
+        private int escapes;
 
         private Resolved(String realDirectory) {
             this.realDirectory = realDirectory;
@@ -97,11 +97,16 @@ public final class FileRoot {
          * @param path from {@link FilePaths#decode}
          */
         FileOpener.@Nullable Target find(String path) throws IOException {
+            return confined(findAnywhere(path));
+        }
+
+        /** Like {@link #find}, but links may lead anywhere. The target must not be opened. */
+        FileOpener.@Nullable Target findAnywhere(String path) throws IOException {
             FileOpener.Target target = opener.get().find(realDirectory + path);
             if (target == null) {
                 absent.add(path);
             }
-            return confined(target);
+            return target;
         }
 
         /** Like {@link #find}, for a path whose creation need not be noticed at once. */
@@ -116,7 +121,7 @@ public final class FileRoot {
             boolean allowed = false;
             try {
                 allowed = allows(target.realPath());
-                sawEscape |= !allowed;
+                escapes += allowed ? 0 : 1;
                 return allowed ? target : null;
             } finally {
                 if (!allowed) {
@@ -131,9 +136,9 @@ public final class FileRoot {
             }
         }
 
-        /** Returns whether {@link #find} has rejected a link. */
-        boolean sawEscape() {
-            return sawEscape;
+        /** Returns the number of links that {@link #find} has rejected. */
+        int escapes() {
+            return escapes;
         }
 
         private boolean allows(String realPath) throws IOException {

@@ -37,14 +37,17 @@ record SiteLookup(StaticSite site, List<String> paths, boolean endsInSlash, List
     public FileLookupResult run(FileRoot.Resolved directory) throws IOException {
         for (int i = 0; i < paths.size(); i++) {
             String path = paths.get(i);
-            FileLookupResult result = path.equals(UNSERVABLE)
-                    ? null
-                    : tryCandidate(directory, site.candidates().get(i), path);
+            Candidate candidate = site.candidates().get(i);
+            int escapes = directory.escapes();
+            FileLookupResult result = path.equals(UNSERVABLE) ? null : tryCandidate(directory, candidate, path);
             if (result != null) {
                 return result;
             }
+            if (candidate.literal() && directory.escapes() > escapes) {
+                return FileLookupResult.Forbidden.FIXED_LINK_OUTSIDE_ROOT;
+            }
         }
-        return directory.sawEscape() ? Missing.LINK_OUTSIDE_ROOT : Missing.NO_FILE;
+        return directory.escapes() > 0 ? Missing.LINK_OUTSIDE_ROOT : Missing.NO_FILE;
     }
 
     private @Nullable FileLookupResult tryCandidate(FileRoot.Resolved directory, Candidate candidate, String path)

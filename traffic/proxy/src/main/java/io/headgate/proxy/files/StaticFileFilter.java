@@ -25,19 +25,26 @@ public final class StaticFileFilter implements HttpFilter {
 
     private final StaticSite site;
     private final @Nullable HttpFilter found;
+    private final boolean followsFixedLinks;
     private final @Nullable HttpFilter fallback;
     private final @Nullable HttpFilter noIndex;
     private final FileCache.Handler handler = this::decide;
 
     /**
      * @param found takes the requests for which a candidate exists; null to serve it
+     * @param followsFixedLinks whether the test for {@code found} follows a link out of the root for a fixed name
      * @param fallback takes the requests for which nothing exists; null for the route's pool, or else 404
      * @param noIndex takes the requests for a directory that has no index file; null for 403
      */
     public StaticFileFilter(
-            StaticSite site, @Nullable HttpFilter found, @Nullable HttpFilter fallback, @Nullable HttpFilter noIndex) {
+            StaticSite site,
+            @Nullable HttpFilter found,
+            boolean followsFixedLinks,
+            @Nullable HttpFilter fallback,
+            @Nullable HttpFilter noIndex) {
         this.site = site;
         this.found = found;
+        this.followsFixedLinks = followsFixedLinks;
         this.fallback = fallback;
         this.noIndex = noIndex;
     }
@@ -61,7 +68,7 @@ public final class StaticFileFilter implements HttpFilter {
         }
         var lookup = new SiteLookup(site, paths, requestPath.endsWith("/"), encodings(request.head()));
         return request.local(FileCache.LOCAL)
-                .lookUp(request, found == null ? lookup : new ExistenceLookup(lookup), handler);
+                .lookUp(request, found == null ? lookup : new ExistenceLookup(lookup, followsFixedLinks), handler);
     }
 
     /** Returns the encodings in which the client may get a file, best first. */

@@ -52,7 +52,8 @@ final class DirectoryListingsTest {
                 /* isAlwaysPrecompressed= */ false,
                 new MediaTypes(Map.of(), MediaTypes.DEFAULT_TYPE, /* charset= */ null),
                 HiddenNames.DOT_FILES);
-        var filter = new StaticFileFilter(site, /* found= */ null, /* fallback= */ null, /* noIndex= */ null);
+        var filter = new StaticFileFilter(
+                site, /* found= */ null, /* followsFixedLinks= */ false, /* fallback= */ null, /* noIndex= */ null);
         proxy.swap(SnapshotBuilder.to().filters(filter).build());
     }
 

@@ -91,7 +91,8 @@ final class FileTransferTest {
                 /* isAlwaysPrecompressed= */ false,
                 types,
                 HiddenNames.DOT_FILES);
-        return new StaticFileFilter(site, /* found= */ null, /* fallback= */ null, /* noIndex= */ null);
+        return new StaticFileFilter(
+                site, /* found= */ null, /* followsFixedLinks= */ false, /* fallback= */ null, /* noIndex= */ null);
     }
 
     private SnapshotBuilder configuration() {

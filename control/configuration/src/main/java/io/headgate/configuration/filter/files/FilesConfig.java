@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param fallback null for the route's pool, or else 404
  * @param types media types by extension, in lower case
  * @param hide patterns for the names and paths that count as missing
+ * @param isShared whether the route is from a shared configuration, which may not test for files outside its root
  */
 public record FilesConfig(
         Path root,
@@ -40,7 +41,8 @@ public record FilesConfig(
         String defaultType,
         @Nullable String charset,
         boolean hidden,
-        List<String> hide) {
+        List<String> hide,
+        boolean isShared) {
     static final List<String> DEFAULT_INDEX = List.of("index.html");
 
     public FilesConfig {

@@ -62,6 +62,7 @@ public final class FilesFilterType implements RouteFilterType<FilesConfig> {
         return new StaticFileFilter(
                 site,
                 compile(settings.found(), "file-exists"),
+                /* followsFixedLinks= */ !settings.isShared(),
                 compile(settings.fallback(), "no-file"),
                 compile(settings.noIndex(), "no-index"));
     }

@@ -55,7 +55,7 @@ final class FilesReader {
         return root == null ? null : defaults(root);
     }
 
-    private static FilesConfig defaults(Path root) {
+    private FilesConfig defaults(Path root) {
         return new FilesConfig(
                 root,
                 /* symlinks= */ List.of(),
@@ -74,7 +74,8 @@ final class FilesReader {
                 MediaTypes.DEFAULT_TYPE,
                 /* charset= */ null,
                 /* hidden= */ false,
-                /* hide= */ List.of());
+                /* hide= */ List.of(),
+                scope.isShared());
     }
 
     private @Nullable FilesConfig settings(YamlSection section) {
@@ -140,7 +141,8 @@ final class FilesReader {
                 defaultType,
                 charset,
                 hidden,
-                hide);
+                hide,
+                scope.isShared());
     }
 
     /** Returns null also for {@code false}. */

@@ -49,6 +49,9 @@ public interface RouteScope {
     @Nullable
     String secret(YamlValue value);
 
+    /** Returns whether others than the node's owner write the configuration. */
+    boolean isShared();
+
     /** Reads a directory whose files clients may get, and returns its absolute path. It need not exist. */
     @Nullable
     Path exposedDirectory(YamlValue value);

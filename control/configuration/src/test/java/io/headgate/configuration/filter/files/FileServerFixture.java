@@ -6,8 +6,14 @@ import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.compile.PersistenceSecretSource;
 import io.headgate.configuration.compile.SnapshotCompiler;
+import io.headgate.configuration.file.AllowedDirectories;
+import io.headgate.configuration.file.ExposurePolicy;
 import io.headgate.configuration.filter.spi.FilterRow;
 import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.read.ConfigCache;
+import io.headgate.configuration.read.ReferencedFiles;
+import io.headgate.configuration.yaml.ProblemCollector;
+import io.headgate.configuration.yaml.YamlReader;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.files.FileCounter;
 import io.headgate.proxy.io.IoTransport;
@@ -24,6 +30,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +77,21 @@ final class FileServerFixture implements AutoCloseable {
 
     /** Serves routes in flow style, in which ROOT stands for the directory. The pool {@code app} responds "app". */
     void serve(String... routes) throws Exception {
-        ConfigResult result = ConfigReader.read("front.yaml", """
+        serve(ConfigReader.read("front.yaml", text(routes)));
+    }
+
+    /** Like {@link #serve}, as a shared configuration on a node that exposes the root. */
+    void serveShared(String... routes) throws Exception {
+        var exposed = new AllowedDirectories(List.of(root), "node.yaml");
+        var files = new ReferencedFiles(Path.of("").toAbsolutePath(), Instant.now(), _ -> {}, new ConfigCache())
+                .within(/* folders= */ null)
+                .exposing(new ExposurePolicy(exposed, List.of(), List.of(), null));
+        serve(ConfigReader.read(
+                Objects.requireNonNull(YamlReader.read("front.yaml", text(routes), new ProblemCollector())), files));
+    }
+
+    private String text(String... routes) {
+        return """
                 listeners:
                   web: { bind: "127.0.0.1:%d" }
                   secure: { bind: "127.0.0.1:%d", protocol: https, certificates: [{ cert: "%s" }] }
@@ -85,7 +106,10 @@ final class FileServerFixture implements AutoCloseable {
                         tlsPort,
                         CERTIFICATE,
                         endpointPort,
-                        String.join(" }, { ", routes).replace("ROOT", root.toString())));
+                        String.join(" }, { ", routes).replace("ROOT", root.toString()));
+    }
+
+    private void serve(ConfigResult result) throws Exception {
         if (!(result instanceof ConfigResult.Valid(var valid, var _))) {
             throw new AssertionError(result);
         }

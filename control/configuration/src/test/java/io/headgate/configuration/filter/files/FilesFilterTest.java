@@ -285,6 +285,26 @@ final class FilesFilterTest {
     }
 
     @Test
+    void aFixedNameThatLinksOutOfTheRootIsNeverPassedOverOrServed(@TempDir Path outside) throws Exception {
+        Files.createSymbolicLink(root.resolve("down"), Files.writeString(outside.resolve("page"), "secret"));
+        Files.createSymbolicLink(root.resolve("dangling"), outside.resolve("none"));
+        String[] routes = {
+            "match: { path: /test }, files: { root: ROOT, try: [/down], found: 503 }, pool: app",
+            "match: { path: /none }, files: { root: ROOT, try: [/dangling], found: 503 }, pool: app",
+            "match: { path: /page }, files: { root: ROOT, try: [/down, /index.html] }, pool: app",
+            "files: { root: ROOT, found: 503 }, pool: app"
+        };
+
+        server.serve(routes);
+        assertThat(List.of(get("/test"), get("/none"), get("/page"), get("/down")))
+                .containsExactly("503 file-exists", "200 app", "404 link-outside-root", "200 app");
+
+        server.serveShared(routes);
+        assertThat(List.of(get("/test"), get("/none"), get("/page"), get("/down")))
+                .containsExactly("404 link-outside-root", "200 app", "404 link-outside-root", "200 app");
+    }
+
+    @Test
     void aNewFileIsFoundAtOnceByTryIndexAndFileTests() throws Exception {
         server.serve(
                 "match: { path: /docs }, files: { root: ROOT, index: [new.html, index.html] }",

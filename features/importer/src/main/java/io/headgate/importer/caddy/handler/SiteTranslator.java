@@ -155,7 +155,7 @@ public final class SiteTranslator {
         ChainOutcome missing = run(assuming(test, /* exists= */ false, state), forks);
         return present.ifExists(test, missing).orElseGet(() -> {
             CaddyDirective directive = cause.directive();
-            if (StaticResponses.mayReject(present.body())) {
+            if (!test.path().isLiteral() && StaticResponses.mayReject(present.body())) {
                 directive.entry().differs("A link that leaves the root counts as missing. See files.symlinks.");
             }
             OutputMap files = OutputMap.of("root", context.absoluteRoot(test.root(), directive))
