@@ -117,7 +117,8 @@ listeners:
       client-auth: { ca: clients.pem, crl: clients.crl, mode: optional, verify-depth: 2 }
     http2: true
     header-underscores: drop
-    forwarded-host: ignore
+    forwarded-headers: [x-forwarded-for, x-forwarded-proto]
+    malformed-forwarded-for: skip
     error-pages:
       - { status: [408], body: "<p>Please try again.</p>", content-type: text/html }
       - { status: [400-599], file: www/50x.html }

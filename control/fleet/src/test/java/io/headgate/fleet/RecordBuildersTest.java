@@ -45,7 +45,8 @@ final class RecordBuildersTest {
             redirect-to-https: 301
             http2: false
             header-underscores: drop
-            forwarded-host: ignore
+            forwarded-headers: [x-forwarded-for, x-forwarded-proto]
+            malformed-forwarded-for: skip
             error-pages: [{ status: 400, body: bad }]
             trusted-proxies: [127.0.0.0/8]
             proxy-protocol: true

@@ -63,7 +63,7 @@ public record ImportResult(String yaml, int directives, List<Finding> findings, 
         var ledger = new Ledger();
         var files = new SourceFiles();
         OutputConfig config = translation.apply(files, ledger);
-        config.ignoreForwardedHosts();
+
         ImportedListeners.adjust(config);
         UnsetVariables unset = files.unsetVariables();
         List<Finding> findings = ledger.findings().stream()

@@ -3,6 +3,7 @@ package io.headgate.importer;
 import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
+import java.util.List;
 
 /** Adjusts the listeners of any import where Headgate's defaults would admit other clients than the source does. */
 final class ImportedListeners {
@@ -14,7 +15,16 @@ final class ImportedListeners {
         for (Object value : config.document().map("listeners").entries().values()) {
             if (value instanceof OutputMap listener) {
                 keepIpVersions(listener);
+                limitForwardingHeaders(listener);
             }
+        }
+    }
+
+    /** A listener reads no header unless its importer has named one. Its proxies may send only the PROXY header. */
+    private static void limitForwardingHeaders(OutputMap listener) {
+        boolean isHttp = !listener.has("protocol") || "https".equals(listener.get("protocol"));
+        if (isHttp && listener.has("trusted-proxies") && !listener.has("forwarded-headers")) {
+            listener.put("forwarded-headers", List.of());
         }
     }
 

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -79,5 +80,21 @@ final class ImportedListenersTest {
         assertThat(result.findings().stream()
                         .anyMatch(finding -> finding.message().matches(".*IPv[46] clients.*")))
                 .isEqualTo(isReported);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            nginx   | set_real_ip_from 10.0.0.5; real_ip_header X-Forwarded-For       | [x-forwarded-for] | split
+            nginx   | listen 80 proxy_protocol; set_real_ip_from 10.0.0.5             | []                |
+            nginx   | listen 80 proxy_protocol; return 301 $http_x_forwarded_proto://a | [x-forwarded-proto] |
+            haproxy | mode http; bind :80 accept-proxy                                | []                |
+            caddy   | {; servers {; trusted_proxies static 10.0.0.5; }; }; :80        | [x-forwarded-for] | skip
+            caddy   | :80; reverse_proxy a:1 {; trusted_proxies 10.0.0.5; }           | []                |
+            """)
+    void aListenerReadsOnlyTheHeadersThatTheSourceReads(
+            String kind, String lines, String headers, @Nullable String malformed) throws IOException {
+        assertThat(imported(kind, lines).yaml())
+                .contains("forwarded-headers: " + headers)
+                .contains(malformed == null ? "" : "malformed-forwarded-for: " + malformed);
     }
 }

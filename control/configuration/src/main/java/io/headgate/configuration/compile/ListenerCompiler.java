@@ -89,7 +89,7 @@ final class ListenerCompiler {
                 config.externalPort(),
                 passthrough(config),
                 config.dropsUnderscores(),
-                config.ignoresForwardedHost(),
+                config.forwarding(),
                 errorPages(config));
     }
 

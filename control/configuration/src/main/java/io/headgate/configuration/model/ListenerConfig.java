@@ -9,6 +9,7 @@ import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.nftables.KernelListener;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.proxy.message.ClientAccess;
+import io.headgate.proxy.message.ForwardingTrust;
 import io.headgate.proxy.route.SocketFile;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -134,7 +135,7 @@ public sealed interface ListenerConfig {
      * @param trustedProxies peers whose {@code Forwarded} and {@code X-Forwarded-*} headers are trusted
      * @param proxyProtocol whether trusted peers begin with a PROXY header, which names the client
      * @param dropsUnderscores whether only request headers whose names are letters, digits and hyphens are kept
-     * @param ignoresForwardedHost whether the host that a trusted proxy reports is only passed on, and not used
+     * @param forwarding the headers of trusted peers that are used, and not only passed on
      * @param errorPages by status, the bodies of errors for requests that have no route or cannot be read
      * @param externalPort the port that clients connect to, if something translates it to that of {@code bind}; else
      *     0. Redirects to HTTPS and {@code ${port}} use it, and endpoints get it in {@code X-Forwarded-Port}. Has no
@@ -149,7 +150,7 @@ public sealed interface ListenerConfig {
             Transport transport,
             boolean http2,
             boolean dropsUnderscores,
-            boolean ignoresForwardedHost,
+            ForwardingTrust forwarding,
             Map<Integer, Page> errorPages,
             List<CidrBlock> trustedProxies,
             boolean proxyProtocol,
@@ -185,7 +186,7 @@ public sealed interface ListenerConfig {
                     .socketFile(socketFile)
                     .http2(http2)
                     .dropsUnderscores(dropsUnderscores)
-                    .ignoresForwardedHost(ignoresForwardedHost)
+                    .forwarding(forwarding)
                     .errorPages(errorPages)
                     .trustedProxies(trustedProxies)
                     .proxyProtocol(proxyProtocol)
@@ -265,7 +266,7 @@ public sealed interface ListenerConfig {
             private Transport transport;
             private boolean http2 = DEFAULT_HTTP2;
             private boolean dropsUnderscores;
-            private boolean ignoresForwardedHost;
+            private ForwardingTrust forwarding = ForwardingTrust.DEFAULT;
             private Map<Integer, Page> errorPages = Map.of();
             private List<CidrBlock> trustedProxies = List.of();
             private boolean proxyProtocol;
@@ -305,8 +306,8 @@ public sealed interface ListenerConfig {
                 return this;
             }
 
-            public Builder ignoresForwardedHost(boolean ignoresForwardedHost) {
-                this.ignoresForwardedHost = ignoresForwardedHost;
+            public Builder forwarding(ForwardingTrust forwarding) {
+                this.forwarding = forwarding;
                 return this;
             }
 
@@ -355,7 +356,7 @@ public sealed interface ListenerConfig {
                         transport,
                         http2,
                         dropsUnderscores,
-                        ignoresForwardedHost,
+                        forwarding,
                         errorPages,
                         trustedProxies,
                         proxyProtocol,

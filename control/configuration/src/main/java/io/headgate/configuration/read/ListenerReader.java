@@ -27,6 +27,9 @@ import io.headgate.configuration.yaml.YamlSection;
 import io.headgate.configuration.yaml.YamlValue;
 import io.headgate.configuration.yaml.YamlValue.Named;
 import io.headgate.nftables.KernelListener;
+import io.headgate.proxy.message.ForwardingTrust;
+import io.headgate.proxy.message.ForwardingTrust.Header;
+import io.headgate.proxy.message.ForwardingTrust.Malformed;
 import io.headgate.proxy.route.SocketFile;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -34,7 +37,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -171,8 +176,7 @@ public final class ListenerReader {
         var underscores =
                 section.read("header-underscores", "keep", value -> value.oneOf(List.of("keep", "drop"), word -> word));
         var trustedProxies = trustedProxies(section, socket);
-        var forwardedHost =
-                section.read("forwarded-host", "use", value -> value.oneOf(List.of("use", "ignore"), word -> word));
+        var forwarding = forwarding(section);
         Map<Integer, ListenerConfig.Http.Page> errorPages =
                 section.read("error-pages", Map.of(), value -> ListenerErrorPages.read(value, files::exposedFile));
         var proxyProtocol = proxyProtocol(section);
@@ -186,13 +190,28 @@ public final class ListenerReader {
                 .socketFile(socket)
                 .http2(http2)
                 .dropsUnderscores(underscores.equals("drop"))
-                .ignoresForwardedHost(forwardedHost.equals("ignore"))
+                .forwarding(forwarding)
                 .errorPages(errorPages)
                 .trustedProxies(trustedProxies)
                 .proxyProtocol(proxyProtocol && !trustedProxies.isEmpty())
                 .timeouts(timeouts)
                 .limits(limits)
                 .build();
+    }
+
+    private static ForwardingTrust forwarding(YamlSection section) {
+        List<Header> all = List.of(Header.values());
+        List<Header> headers = section.read(
+                "forwarded-headers", all, value -> value.list(item -> item.oneOf(all, ListenerReader::keyword)));
+        Malformed malformed = section.read(
+                "malformed-forwarded-for",
+                Malformed.STOP,
+                value -> value.oneOf(List.of(Malformed.values()), ListenerReader::keyword));
+        return new ForwardingTrust(Set.copyOf(headers), malformed);
+    }
+
+    private static String keyword(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     private static boolean proxyProtocol(YamlSection section) {
@@ -419,7 +438,8 @@ public final class ListenerReader {
                 "redirect-to-https",
                 "http2",
                 "header-underscores",
-                "forwarded-host",
+                "forwarded-headers",
+                "malformed-forwarded-for",
                 "error-pages");
     }
 

@@ -91,9 +91,9 @@ final class TemplateRoutesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"use, other.example", "ignore, shop.example"})
+    @CsvSource({"[x-forwarded-host], other.example", "[x-forwarded-for], shop.example"})
     void aRedirectUsesTheHostThatAProxyReportsUnlessTheListenerIgnoresIt(String setting, String host) throws Exception {
-        bed.configurePlain("trusted-proxies: [127.0.0.1/32], forwarded-host: " + setting);
+        bed.configurePlain("trusted-proxies: [127.0.0.1/32], forwarded-headers: " + setting);
         serve("- { match: { path: /old }, redirect: { scheme: https } }\n- { pool: app }");
         String reported = "X-Forwarded-Host: other.example";
 

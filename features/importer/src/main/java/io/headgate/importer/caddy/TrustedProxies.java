@@ -34,6 +34,7 @@ final class TrustedProxies {
         Set<String> networks = new LinkedHashSet<>();
         boolean isComplete = collect(sources.getLast().inner(), networks);
         networks.forEach(network -> listener.add("trusted-proxies", network));
+        listener.add("forwarded-headers", FORWARDED_FOR).put("malformed-forwarded-for", "skip");
         sources.getLast()
                 .entry()
                 .differs("Headgate reads X-Forwarded-For from the right, as with"
@@ -46,8 +47,8 @@ final class TrustedProxies {
         if (!isDefault) {
             headerOptions.forEach(option -> option.entry()
                     .differs("For logs, limits and placeholders, Headgate reads"
-                            + " the client's address from X-Forwarded-For or Forwarded."
-                            + " Make sure that the proxy sends one."));
+                            + " the client's address from X-Forwarded-For."
+                            + " Make sure that the proxy sends it."));
         }
         if (!isComplete) {
             return new ClientSource.Untranslated();

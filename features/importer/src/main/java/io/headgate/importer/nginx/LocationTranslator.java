@@ -312,7 +312,10 @@ final class LocationTranslator {
         OutputMap redirect = OutputMap.of("status", status);
         ValueTemplate location = request.bind(directive, target);
         if (location.toString().startsWith("${header.x-forwarded-proto}://")) {
-            directive.entry().differs("Headgate takes the scheme from the header only for trusted-proxies.");
+            directive
+                    .entry()
+                    .differs("Headgate takes the scheme from the header only for trusted-proxies, with"
+                            + " x-forwarded-proto in forwarded-headers, and then for $scheme too.");
             location = ValueTemplate.variable("scheme")
                     .plus(new ValueTemplate(
                             location.parts().subList(1, location.parts().size())));

@@ -86,6 +86,24 @@ final class RealIp {
         }
         if (!trusted.isEmpty()) {
             listener.put("trusted-proxies", trusted);
+            if (!"tcp".equals(listener.get("protocol"))) {
+                nameHeaders(listener, servers, proxyProtocol.isPresent());
+            }
+        }
+    }
+
+    /** Without the PROXY protocol, X-Forwarded-For also stands in for other headers where no map applies. */
+    private static void nameHeaders(OutputMap listener, List<NginxScope> servers, boolean hasProxyProtocol) {
+        if (!hasProxyProtocol
+                || servers.stream().anyMatch(server -> header(server).equals("x-forwarded-for"))) {
+            listener.add("forwarded-headers", "x-forwarded-for").put("malformed-forwarded-for", "split");
+        }
+        // Such a redirect is translated with ${scheme}.
+        if (servers.stream()
+                .flatMap(server -> server.block().descendants())
+                .flatMap(directive -> directive.args().stream())
+                .anyMatch(arg -> arg.matches("(?is)\\$\\{?http_x_forwarded_proto}?://.*"))) {
+            listener.add("forwarded-headers", "x-forwarded-proto");
         }
     }
 
@@ -117,8 +135,8 @@ final class RealIp {
                 from.entry()
                         .differs(
                                 hasSameProxies
-                                        ? "Headgate takes the client's address from X-Forwarded-For or Forwarded, not"
-                                                + " from " + header + ". Make sure that the proxy sends one of them."
+                                        ? "Headgate takes the client's address from X-Forwarded-For, not" + " from "
+                                                + header + ". Make sure that the proxy sends it."
                                         : "Headgate trusts proxies per listener, so only those of all its servers.");
             } else if (!isRecursive) {
                 from.entry()

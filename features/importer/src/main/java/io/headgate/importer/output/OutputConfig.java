@@ -35,17 +35,6 @@ public final class OutputConfig {
         return add("listeners", preferredName, listener);
     }
 
-    /** Keeps the host in the headers of trusted proxies out of redirects, as nginx, HAProxy and Caddy do. */
-    public void ignoreForwardedHosts() {
-        for (Object value : document.map("listeners").entries().values()) {
-            if (value instanceof OutputMap listener
-                    && listener.has("trusted-proxies")
-                    && (!listener.has("protocol") || "https".equals(listener.get("protocol")))) {
-                listener.put("forwarded-host", "ignore");
-            }
-        }
-    }
-
     /** Adds a pool, and returns its name. */
     public String addPool(String preferredName, OutputMap pool) {
         return add("pools", preferredName, pool);

@@ -86,8 +86,8 @@ final class NginxDeploymentTest {
     void aTrustedProxyDoesNotChooseTheHostOfARedirect() throws IOException {
         String redirect = "return 301 https://$host$request_uri; }";
 
-        assertThat(output("server { " + BEHIND_CDN + redirect)).contains("forwarded-host: ignore");
-        assertThat(output("server { " + redirect)).doesNotContain("forwarded-host");
+        assertThat(output("server { " + BEHIND_CDN + redirect)).contains("forwarded-headers: [x-forwarded-for]");
+        assertThat(output("server { " + redirect)).doesNotContain("forwarded-headers");
     }
 
     @Test

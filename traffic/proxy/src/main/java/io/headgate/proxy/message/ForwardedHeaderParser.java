@@ -4,6 +4,7 @@ import static io.headgate.proxy.message.ByteSink.ascii;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.headgate.http.RequestHead;
+import io.headgate.proxy.message.ForwardingTrust.Malformed;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,11 @@ final class ForwardedHeaderParser {
      * counted from the right, starting at 1.
      */
     static long element(RequestHead request, int headerId, int fromRight) {
+        return element(request, headerId, fromRight, Malformed.STOP);
+    }
+
+    /** As above, with the separators that {@code syntax} implies. */
+    static long element(RequestHead request, int headerId, int fromRight, Malformed syntax) {
         if (request.find(headerId) < 0) {
             return NONE;
         }
@@ -52,8 +58,10 @@ final class ForwardedHeaderParser {
             }
             int from = request.valueStart(i);
             for (int end = request.valueEnd(i); end >= from; ) {
-                int start = startOfElement(in, from, end);
-                if (--left == 0) {
+                int start = syntax == Malformed.STOP
+                        ? startOfElement(in, from, end)
+                        : startOfWord(in, from, end, syntax == Malformed.SPLIT);
+                if ((start < end || syntax != Malformed.SPLIT) && --left == 0) {
                     return trimmed(in, start, end);
                 }
                 end = start - 1;
@@ -69,6 +77,15 @@ final class ForwardedHeaderParser {
         while (i > from && (quoted || in[i - 1] != ',')) {
             i--;
             quoted ^= in[i] == '"';
+        }
+        return i;
+    }
+
+    /** Like {@link #startOfElement}, but quotes have no meaning. */
+    private static int startOfWord(byte[] in, int from, int end, boolean splitsAtSpaces) {
+        int i = end;
+        while (i > from && in[i - 1] != ',' && !(splitsAtSpaces && in[i - 1] == ' ')) {
+            i--;
         }
         return i;
     }

@@ -7,6 +7,8 @@ import io.headgate.base.AddressText;
 import io.headgate.http.HeaderId;
 import io.headgate.http.MatchContext;
 import io.headgate.http.RequestHead;
+import io.headgate.proxy.message.ForwardingTrust.Header;
+import io.headgate.proxy.message.ForwardingTrust.Malformed;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -17,11 +19,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A trusted peer's {@code X-Forwarded-*} headers are used or, if there are none, its {@code Forwarded} header (RFC
  * 7239). The two are never combined, because a proxy that writes one family passes the other on from the untrusted
- * client unchanged.
+ * client unchanged. A header that the {@link ForwardingTrust} leaves out counts as absent.
  *
  * <p>The client is the rightmost address that is not a trusted proxy; elements further left are untrusted input. If all
  * addresses are trusted, the client is the leftmost. An element that is not an address ends the search, and the proxy
- * that wrote it counts as the client. The scheme and host come from the hop at which the search ended.
+ * that wrote it counts as the client. The scheme and host come from the hop at which the search ended. {@link Malformed}
+ * has the alternatives for {@code X-Forwarded-For}.
  */
 public final class RequestOrigin implements MatchContext {
     /** Longer than any real proxy chain. Bounds the cost of a request that lists only trusted addresses. */
@@ -47,7 +50,11 @@ public final class RequestOrigin implements MatchContext {
     private final byte[] peerAddress;
     private final byte[] peerText;
     private final int externalPort;
-    private final boolean ignoresHost;
+    private final boolean usesFor;
+    private final boolean usesProto;
+    private final boolean usesHost;
+    private final boolean usesForwarded;
+    private final Malformed malformed;
 
     // State of the current request.
     private HeaderStyle headerStyle = HeaderStyle.NONE;
@@ -64,15 +71,19 @@ public final class RequestOrigin implements MatchContext {
 
     /** Creates the origin for a connection from {@code peer}, which uses TLS if {@code secure} is set. */
     public RequestOrigin(InetAddress peer, boolean secure, CidrSet trusted) {
-        this(peer, secure, trusted, /* externalPort= */ 0, /* ignoresHost= */ false);
+        this(peer, secure, trusted, /* externalPort= */ 0, ForwardingTrust.DEFAULT);
     }
 
-    /** As above, for a listener that has an {@link #externalPort}, or ignores the {@link #host} of proxies. */
-    public RequestOrigin(InetAddress peer, boolean secure, CidrSet trusted, int externalPort, boolean ignoresHost) {
-        this.ignoresHost = ignoresHost;
+    /** As above, for a listener that has an {@link #externalPort}, or its own choice of headers. */
+    public RequestOrigin(InetAddress peer, boolean secure, CidrSet trusted, int externalPort, ForwardingTrust trust) {
         this.externalPort = externalPort;
         this.trusted = trusted;
         peerTrusted = trusted.contains(peer);
+        usesFor = peerTrusted && trust.headers().contains(Header.X_FORWARDED_FOR);
+        usesProto = peerTrusted && trust.headers().contains(Header.X_FORWARDED_PROTO);
+        usesHost = peerTrusted && trust.headers().contains(Header.X_FORWARDED_HOST);
+        usesForwarded = peerTrusted && trust.headers().contains(Header.FORWARDED);
+        malformed = trust.malformed();
         peerSecure = secure;
         peerAddress = peer.getAddress();
         String literal = AddressText.of(peer);
@@ -99,15 +110,15 @@ public final class RequestOrigin implements MatchContext {
         }
     }
 
-    private static HeaderStyle headerStyle(RequestHead request) {
-        boolean xForwarded = request.find(HeaderId.X_FORWARDED_FOR) >= 0
-                || request.find(HeaderId.X_FORWARDED_PROTO) >= 0
-                || request.find(HeaderId.X_FORWARDED_HOST) >= 0
-                || request.find(HeaderId.X_FORWARDED_PORT) >= 0;
+    private HeaderStyle headerStyle(RequestHead request) {
+        boolean xForwarded = (usesFor && request.find(HeaderId.X_FORWARDED_FOR) >= 0)
+                || (usesProto && request.find(HeaderId.X_FORWARDED_PROTO) >= 0)
+                || (usesHost && request.find(HeaderId.X_FORWARDED_HOST) >= 0)
+                || ((usesProto || usesHost) && request.find(HeaderId.X_FORWARDED_PORT) >= 0);
         if (xForwarded) {
             return HeaderStyle.X_FORWARDED;
         }
-        return request.find(HeaderId.FORWARDED) >= 0 ? HeaderStyle.FORWARDED : HeaderStyle.NONE;
+        return usesForwarded && request.find(HeaderId.FORWARDED) >= 0 ? HeaderStyle.FORWARDED : HeaderStyle.NONE;
     }
 
     private void readForwardingHeaders(RequestHead request) {
@@ -127,11 +138,17 @@ public final class RequestOrigin implements MatchContext {
                 text = literal;
                 proxies = i;
             }
-            searching = found != null && trusted.contains(found);
+            searching = found == null
+                    ? malformed == Malformed.SKIP && headerStyle == HeaderStyle.X_FORWARDED
+                    : trusted.contains(found);
         }
         if (headerStyle == HeaderStyle.X_FORWARDED) {
-            readScheme(elementOrFirst(request, HeaderId.X_FORWARDED_PROTO, reached));
-            readHost(elementOrFirst(request, HeaderId.X_FORWARDED_HOST, reached));
+            if (usesProto) {
+                readScheme(elementOrFirst(request, HeaderId.X_FORWARDED_PROTO, reached));
+            }
+            if (usesHost) {
+                readHost(elementOrFirst(request, HeaderId.X_FORWARDED_HOST, reached));
+            }
         } else {
             long element = ForwardedHeaderParser.element(request, HeaderId.FORWARDED, reached);
             readScheme(ForwardedHeaderParser.parameter(head, element, ForwardedHeaderParser.PROTO));
@@ -145,7 +162,9 @@ public final class RequestOrigin implements MatchContext {
      */
     private long node(RequestHead request, int fromRight) {
         if (headerStyle == HeaderStyle.X_FORWARDED) {
-            return ForwardedHeaderParser.element(request, HeaderId.X_FORWARDED_FOR, fromRight);
+            return usesFor
+                    ? ForwardedHeaderParser.element(request, HeaderId.X_FORWARDED_FOR, fromRight, malformed)
+                    : ForwardedHeaderParser.NONE;
         }
         long element = ForwardedHeaderParser.element(request, HeaderId.FORWARDED, fromRight);
         long node = ForwardedHeaderParser.parameter(head, element, ForwardedHeaderParser.FOR);
@@ -177,8 +196,7 @@ public final class RequestOrigin implements MatchContext {
 
     /** Accepts a host with an optional port. Ignores a value with other characters, which could alter a URL. */
     private void readHost(long range) {
-        if (ignoresHost
-                || range == ForwardedHeaderParser.NONE
+        if (range == ForwardedHeaderParser.NONE
                 || ForwardedHeaderParser.from(range) == ForwardedHeaderParser.to(range)) {
             return;
         }
@@ -271,6 +289,12 @@ public final class RequestOrigin implements MatchContext {
         return scheme(peerSecure);
     }
 
+    /** Returns whether a proxy's headers stand for the URL that the client used, so that the listener's port does not. */
+    public boolean isUrlForwarded() {
+        return headerStyle == HeaderStyle.FORWARDED
+                || (headerStyle == HeaderStyle.X_FORWARDED && (usesProto || usesHost));
+    }
+
     public HeaderStyle headerStyle() {
         return headerStyle;
     }
@@ -287,6 +311,9 @@ public final class RequestOrigin implements MatchContext {
     /** Writes the same chain as the value of {@code Forwarded}, with the client's scheme and, if known, host. */
     public void putForwarded(ByteSink out, RequestHead request) {
         for (int i = proxies; i > 0; i--) {
+            if (malformed == Malformed.SKIP && !isAddress(node(request, i))) {
+                continue;
+            }
             ByteSink text = new ByteSink(ForwardedHeaderParser.MAX_LITERAL);
             putAddress(text, request, i);
             putFor(out, text.bytes(), text.length());
@@ -296,6 +323,12 @@ public final class RequestOrigin implements MatchContext {
             out.put(", ");
         }
         putPeer(out);
+    }
+
+    private boolean isAddress(long node) {
+        long literal = ForwardedHeaderParser.literal(head, node);
+        return literal != ForwardedHeaderParser.NONE
+                && ForwardedHeaderParser.address(head, literal, new byte[4]) != null;
     }
 
     private void putSchemeAndHost(ByteSink out) {

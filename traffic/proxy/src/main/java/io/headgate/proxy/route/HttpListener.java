@@ -3,6 +3,7 @@ package io.headgate.proxy.route;
 import io.headgate.http.HeadLimits;
 import io.headgate.http.HostTable;
 import io.headgate.proxy.message.CidrSet;
+import io.headgate.proxy.message.ForwardingTrust;
 import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.message.RequestOrigin;
 import io.headgate.proxy.tls.HostTls;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param externalPort the port that clients connect to, if it is translated to that of {@code bind}; else 0
  * @param passthrough relays the connections for the SNI names that {@code tls} passes through; null if there are none
  * @param dropsUnderscores whether only request headers whose names are letters, digits and hyphens are kept
- * @param ignoresForwardedHost whether the host that a trusted proxy reports is only passed on, and not used
+ * @param forwarding the headers of trusted peers that are used, and not only passed on
  * @param errorPages by status, the bodies of errors for requests that have no route or cannot be read
  */
 public record HttpListener(
@@ -52,7 +53,7 @@ public record HttpListener(
         int externalPort,
         @Nullable TcpListener passthrough,
         boolean dropsUnderscores,
-        boolean ignoresForwardedHost,
+        ForwardingTrust forwarding,
         Map<Integer, RouteAction.Respond> errorPages)
         implements Listener {
 
@@ -99,7 +100,7 @@ public record HttpListener(
                 /* externalPort= */ 0,
                 /* passthrough= */ null,
                 /* dropsUnderscores= */ false,
-                /* ignoresForwardedHost= */ false,
+                ForwardingTrust.DEFAULT,
                 /* errorPages= */ Map.of());
     }
 
@@ -111,7 +112,7 @@ public record HttpListener(
 
     /** Returns the origin for the requests of one connection. */
     public RequestOrigin origin(InetAddress peer, boolean isSecure) {
-        return new RequestOrigin(peer, isSecure, trusted, externalPort, ignoresForwardedHost);
+        return new RequestOrigin(peer, isSecure, trusted, externalPort, forwarding);
     }
 
     /** Returns the settings for individual SNI names. */

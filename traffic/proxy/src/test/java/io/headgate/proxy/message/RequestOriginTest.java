@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.headgate.balance.BalancingPolicy;
 import io.headgate.http.HeadLimits;
 import io.headgate.http.RequestHead;
+import io.headgate.proxy.message.ForwardingTrust.Header;
+import io.headgate.proxy.message.ForwardingTrust.Malformed;
 import io.headgate.proxy.testing.RawHttp1Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
@@ -13,6 +15,7 @@ import io.headgate.proxy.testing.SnapshotBuilder;
 import java.net.InetAddress;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
@@ -122,6 +125,66 @@ class RequestOriginTest {
     }
 
     /** One connection carries forty clients, each twice. */
+    private static RequestOrigin reading(Malformed malformed, Header... headers) {
+        return new RequestOrigin(
+                InetAddress.ofLiteral(PEER),
+                /* secure= */ false,
+                CidrSet.of(List.of("10.0.0.0/8")),
+                /* externalPort= */ 0,
+                new ForwardingTrust(Set.of(headers), malformed));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+                    9.9.9.9 6.6.6.6            | 10.0.0.1 | 6.6.6.6  | 10.0.0.1
+                    6.6.6.6, ,                 | 10.0.0.1 | 6.6.6.6  | 6.6.6.6
+                    8.8.8.8, junk              | 10.0.0.1 | 10.0.0.1 | 8.8.8.8
+                    8.8.8.8, x", 10.0.0.6      | 10.0.0.6 | 10.0.0.6 | 8.8.8.8
+                    8.8.8.8, 1.2.3.999         | 10.0.0.1 | 10.0.0.1 | 8.8.8.8
+                    ''                         | 10.0.0.1 | 10.0.0.1 | 10.0.0.1
+                    """)
+    void aMalformedEntryEndsTheSearchOrIsSplitOrSkipped(String value, String stop, String split, String skip) {
+        Map.of(Malformed.STOP, stop, Malformed.SPLIT, split, Malformed.SKIP, skip)
+                .forEach((malformed, expected) -> {
+                    RequestOrigin origin = reading(malformed, Header.X_FORWARDED_FOR);
+                    RequestHead head = head("X-Forwarded-For: " + value);
+                    origin.read(head);
+                    var forwarded = new ByteSink(64);
+                    origin.putForwarded(forwarded, head);
+
+                    assertThat(origin.address())
+                            .as("%s", malformed)
+                            .isEqualTo(InetAddress.ofLiteral(expected).getAddress());
+                    assertThat(new String(forwarded.bytes(), 0, forwarded.length(), ISO_8859_1))
+                            .startsWith("for=" + expected + ";")
+                            .doesNotContain("junk", "999");
+                });
+    }
+
+    @Test
+    void aHeaderThatIsNotListedCountsAsAbsent() {
+        RequestHead all = head(
+                "X-Forwarded-For: 8.8.8.8",
+                "X-Forwarded-Proto: https",
+                "X-Forwarded-Host: b",
+                "Forwarded: for=9.9.9.9");
+        RequestOrigin byFor = reading(Malformed.STOP, Header.X_FORWARDED_FOR);
+        byFor.read(head("Forwarded: for=9.9.9.9;proto=https"));
+        assertThat(byFor.isPeer()).isTrue();
+        byFor.read(all);
+        assertThat(byFor.address()).containsExactly(8, 8, 8, 8);
+        assertThat(byFor.isSecure() || byFor.isUrlForwarded()).isFalse();
+        assertThat(byFor.host()).isNull();
+
+        RequestOrigin byProto = reading(Malformed.STOP, Header.X_FORWARDED_PROTO);
+        byProto.read(all);
+        assertThat(byProto.isPeer() && byProto.isSecure()).isTrue();
+
+        RequestOrigin byForwarded = reading(Malformed.STOP, Header.FORWARDED);
+        byForwarded.read(all);
+        assertThat(byForwarded.address()).containsExactly(9, 9, 9, 9);
+    }
+
     private Set<String> endpointsOfFortyClients(String field) throws Exception {
         Set<String> endpoints = new HashSet<>();
         try (RawHttp1Connection wire = proxy.connect()) {

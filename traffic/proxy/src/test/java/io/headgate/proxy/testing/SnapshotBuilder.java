@@ -16,6 +16,7 @@ import io.headgate.http.RouteTable;
 import io.headgate.preamble.ProxyProtocolHeader;
 import io.headgate.proxy.filter.HttpFilter;
 import io.headgate.proxy.message.CidrSet;
+import io.headgate.proxy.message.ForwardingTrust;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.route.ProxySnapshot;
@@ -295,7 +296,7 @@ public final class SnapshotBuilder {
                 /* externalPort= */ 0,
                 /* passthrough= */ null,
                 dropsUnderscores,
-                /* ignoresForwardedHost= */ false,
+                ForwardingTrust.DEFAULT,
                 /* errorPages= */ Map.of());
         return new ProxySnapshot(/* revision= */ 1, List.of(listener), List.of(pool));
     }

@@ -141,7 +141,7 @@ final class CgiEnvironment {
         boolean hasPort = colon > authority.lastIndexOf(']');
         String host = hasPort ? authority.substring(0, colon) : authority;
         String port = hasPort ? authority.substring(colon + 1) : "";
-        if (origin.headerStyle() == RequestOrigin.HeaderStyle.NONE && listener.getPort() != 0) {
+        if (!origin.isUrlForwarded() && listener.getPort() != 0) {
             port = Integer.toString(listener.getPort());
         } else if (port.isEmpty()) {
             port = origin.isSecure() ? "443" : "80";

@@ -94,7 +94,7 @@ final class ReverseProxy {
     private static List<String> trustedNetworks(
             CaddyDirective option, CaddyDirective directive, CaddyRequest.Origin origin) {
         if (!origin.client().equals(ClientSource.CONNECTION)) {
-            option.entry().differs("The listener's trusted-proxies apply, also to the client's address in the log.");
+            option.entry().differs("The listener's trusted-proxies decide whose forwarding headers are kept.");
         } else if (directive.name().equals("forward_auth")) {
             option.entry()
                     .differs("The auth service gets no X-Forwarded headers of these proxies. Set the listener's"
