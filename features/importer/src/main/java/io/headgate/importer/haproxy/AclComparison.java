@@ -57,8 +57,8 @@ record AclComparison(
     private static final Pattern NUMERIC = Pattern.compile("eq|[gl][et]|[0-9]{1,9}|[0-9]{0,9}[:-][0-9]{0,9}");
     private static final Pattern NETWORK = Pattern.compile("([0-9.]+|[0-9a-fA-F.:]*:[0-9a-fA-F.:]*)(?:/([0-9.]+))?");
 
-    /** Spellings that Headgate removes from a path before it compares it. */
-    private static final Pattern ODD_SPELLING = Pattern.compile("//|/\\./|\\.\\.|[%;\\\\]");
+    /** Spellings that Headgate removes from a path before it compares it. A space stays encoded. */
+    private static final Pattern ODD_SPELLING = Pattern.compile("//|/\\./|\\.\\.|%(?!20)|[;\\\\]");
 
     private static final Pattern ODD_SPELLING_IN_REGEX =
             Pattern.compile("/\\\\?/|/\\{2|/\\\\\\./|\\\\\\.\\\\\\.|[%;]|\\\\\\\\");
@@ -85,7 +85,7 @@ record AclComparison(
             case FetchedSample.Count(var header, var countsLines) -> ofCount(header, countsLines);
             case FetchedSample.Target(var path) -> withPatterns(patterns -> new UrlComparison(this, path).of(patterns));
             case FetchedSample.Length _ -> ofLength();
-            case FetchedSample.Version _ -> ofVersion();
+            case FetchedSample.Version(var values) -> ofVersion(values);
             case FetchedSample.Base(var path) ->
                 withPatterns(patterns -> AclCondition.anyOf(
                         patterns.stream().map(each -> ofBase(each, path)).toList()));
@@ -114,10 +114,11 @@ record AclComparison(
 
     private AclCondition ofFlag(AclCondition isSet) {
         return switch (String.join(" ", texts)) {
-            case "gt 0", "ge 1" -> isSet;
-            case "0", "eq 0" -> isSet.negate();
+            case "", "gt 0", "ge 1" -> isSet;
+            case "0", "eq 0", "le 0", "lt 1" -> isSet.negate();
             case "ge 0" -> AclCondition.always();
-            default -> method.equals("bool") ? isSet : new Undecidable("The importer compares gpc0 only with 0.");
+            default ->
+                method.equals("bool") ? isSet : new Undecidable("The importer compares this counter only with 0.");
         };
     }
 
@@ -229,13 +230,33 @@ record AclComparison(
         return AclCondition.anyOf(List.of(matchesNumber(0) ? present.negate() : AclCondition.never(), counted));
     }
 
-    /** A number is larger if it has more digits, or a larger digit at the first place where the two differ. */
     private AclCondition ofLength() {
-        if (!String.join(" ", texts).matches("g[te] [1-9][0-9]{0,17}|gt 0")) {
-            return new Undecidable("The importer compares Content-Length only with gt or ge.");
+        if (!String.join(" ", texts).matches("((eq|[gl][te]) )?[0-9]{1,18}")) {
+            return new Undecidable("The importer compares Content-Length only with one number.");
         }
-        String limit =
-                String.valueOf(Long.parseLong(texts.get(1)) - (texts.getFirst().equals("ge") ? 1 : 0));
+        long number = Long.parseLong(texts.getLast());
+        return switch (texts.getFirst()) {
+            case "gt" -> longerThan(number);
+            case "ge" -> longerThan(number - 1);
+            case "lt" ->
+                number == 0
+                        ? AclCondition.never()
+                        : AclCondition.allOf(
+                                List.of(longerThan(-1), longerThan(number - 1).negate()));
+            case "le" ->
+                AclCondition.allOf(List.of(longerThan(-1), longerThan(number).negate()));
+            default ->
+                AclCondition.allOf(
+                        List.of(longerThan(number - 1), longerThan(number).negate()));
+        };
+    }
+
+    /** A number is larger if it has more digits, or a larger digit at the first place where the two differ. */
+    private static AclCondition longerThan(long length) {
+        if (length < 0) {
+            return AclCondition.test(Subject.HEADER, "content-length", List.of(AclPattern.ANYTHING));
+        }
+        String limit = String.valueOf(length);
         var larger = new StringJoiner("|", "^0*(?:", ")$").add("[1-9][0-9]{" + limit.length() + ",}");
         for (int i = 0; i < limit.length(); i++) {
             if (limit.charAt(i) < '9') {
@@ -249,12 +270,12 @@ record AclComparison(
                 List.of(new AclPattern(Mode.REGEX, larger.toString(), /* ignoreCase= */ false)));
     }
 
-    private AclCondition ofVersion() {
+    private AclCondition ofVersion(List<String> values) {
         List<AclCondition> versions = new ArrayList<>();
-        for (String version : List.of("1.0", "1.1", "2.0")) {
-            var protocol = AclPattern.exactly("HTTP/" + version.replace("2.0", "2"));
-            versions.add(AclCondition.allOf(
-                    List.of(ofConstant(version), AclCondition.test(Subject.VARIABLE, "protocol", List.of(protocol)))));
+        for (int i = 0; i < values.size(); i++) {
+            var protocol = AclPattern.exactly(FetchedSample.Version.PROTOCOLS.get(i));
+            versions.add(AclCondition.allOf(List.of(
+                    ofConstant(values.get(i)), AclCondition.test(Subject.VARIABLE, "protocol", List.of(protocol)))));
         }
         return AclCondition.anyOf(versions);
     }
@@ -327,7 +348,8 @@ record AclComparison(
 
     /** Translates {@code -m len} for short lengths, which an expression can count without backtracking. */
     private AclCondition ofTextLength(FetchedSample.Part part) {
-        Matcher length = Pattern.compile("(?:(eq|g[te]|le) )?([0-9]{1,2})").matcher(String.join(" ", texts));
+        Matcher length =
+                Pattern.compile("(?!lt 0+$)(?:(eq|[gl][te]) )?([0-9]{1,2})").matcher(String.join(" ", texts));
         if (!length.matches() || part.subject() == Subject.PATH) {
             return unknownMethod();
         }
@@ -336,6 +358,7 @@ record AclComparison(
             case "gt" -> (count + 1) + ",";
             case "ge" -> count + ",";
             case "le" -> "0," + count;
+            case "lt" -> "0," + (count - 1);
             default -> String.valueOf(count);
         };
         String regex = (part.subject() == Subject.HEADER_ITEM ? "^[^,]{" : "^.{") + repetition + "}$";

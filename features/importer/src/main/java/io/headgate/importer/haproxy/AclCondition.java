@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A condition on a request. Create compound ones with the factory methods, which simplify them. */
@@ -166,6 +167,22 @@ sealed interface AclCondition {
             case AnyOf(var parts) ->
                 anyOf(parts.stream().map(AclCondition::possibly).toList());
         };
+    }
+
+    /** Returns the statuses from 200 to 599 for which the condition holds, or none if it tests anything else. */
+    default List<Integer> statuses() {
+        if (leaves().findAny().isEmpty()
+                || !leaves().allMatch(leaf -> leaf instanceof ValueTest test
+                        && test.readsResponse()
+                        && test.name().equals("status"))) {
+            return List.of();
+        }
+        return IntStream.range(200, 600)
+                .filter(status -> mapLeaves(leaf -> of(((ValueTest) leaf)
+                                .patterns().stream().anyMatch(each -> each.matches(String.valueOf(status)))))
+                        .equals(always()))
+                .boxed()
+                .toList();
     }
 
     /** Returns the tests and the undecidable parts. */

@@ -91,13 +91,15 @@ record AclReader(
                 if (length < 0) {
                     throw rule.line().error("} is missing");
                 }
+                boolean exempts = rule.isExemptedBy(negates != words.getFirst().equals("unless"));
                 AclCondition term = length == 0
-                        ? named(word)
+                        ? named(word, exempts)
                         : expression(
                                 new HaproxyDirective(
                                         words.subList(i, i + length),
                                         rule.line().entry()),
-                                1);
+                                1,
+                                exempts);
                 terms.add(negates ? term.negate() : term);
                 negates = false;
                 i += length;
@@ -108,10 +110,10 @@ record AclReader(
         return words.getFirst().equals("unless") ? condition.negate() : condition;
     }
 
-    private AclCondition named(String name) {
+    private AclCondition named(String name, boolean exempts) {
         List<AclCondition> definitions = new ArrayList<>();
         for (HaproxyDirective acl : rule.section().acls(name)) {
-            AclCondition definition = expression(acl, 2);
+            AclCondition definition = expression(acl, 2, exempts);
             acl.entry().translated();
             if (definition instanceof Undecidable(var reason)) {
                 acl.entry().unsupported(reason);
@@ -127,11 +129,16 @@ record AclReader(
                 : expression(
                         new HaproxyDirective(
                                 List.of(predefined.split(" ", -1)), rule.line().entry()),
-                        0);
+                        0,
+                        exempts);
     }
 
-    /** Reads a fetch, flags and patterns, which begin at word {@code start}. */
-    private AclCondition expression(HaproxyDirective line, int start) {
+    /**
+     * Reads a fetch, flags and patterns, which begin at word {@code start}.
+     *
+     * @param exempts whether a match can only spare a request a restriction, so that it is safe to miss one
+     */
+    private AclCondition expression(HaproxyDirective line, int start, boolean exempts) {
         Matcher shorthand = SHORTHAND.matcher(line.word(start));
         boolean isShort = shorthand.matches();
         String method = isShort ? shorthand.group(2) : "";
@@ -150,12 +157,17 @@ record AclReader(
             } else if (flag.equals("-f")) {
                 String name = line.word(next++);
                 file.lines(name, line).ifPresentOrElse(patterns::addAll, () -> missing.add(name));
+            } else if (flag.equals("-u")) {
+                next++;
             } else if (!flag.equals("-n")) {
                 return new Undecidable("The importer does not know the ACL flag " + flag + ".");
             }
         }
         patterns.addAll(line.wordsFrom(next));
         String fetch = isShort ? shorthand.group(1) + shorthand.group(3) : line.word(start);
+        if (fetch.equals("req.body_size") && exceedsBuffer(patterns)) {
+            fetch = "req.hdr_val(content-length)";
+        }
         if (fetch.equals("src")
                 && rule.ruleSet().equals("tcp-request connection")
                 && branch.bind().options().has("accept-proxy")) {
@@ -206,17 +218,30 @@ record AclReader(
                 && !branch.bind().isLocal()
                 && !branch.bind().options().has("accept-proxy")
                 && branch.certificates().exceptions().isEmpty();
-        BooleanSupplier mustBeExact = () -> !followsMap && !routesByName && rule.needsExactCondition(file);
+        boolean mayMiss = exempts
+                && (fetch.matches("(?i)(req\\.)?hdr_ip\\(x-forwarded-for\\)")
+                        || (fetch.equals("src_is_local") && patterns.isEmpty()));
+        BooleanSupplier mustBeExact = () -> !mayMiss && !followsMap && !routesByName && rule.needsExactCondition(file);
         var comparison = new AclComparison(method, ignoreCase, patterns, mustBeExact, line.entry());
         AclCondition condition = patterns.size() > SampleMaps.MAX_INLINE_PATTERNS
                 ? file.longLists()
                         .computeIfAbsent(
-                                List.of(rule.line().entry(), line.entry(), start, line.words(), sample),
+                                List.of(rule.line().entry(), line.entry(), start, line.words(), sample, mayMiss),
                                 _ -> comparison.of(sample))
                 : comparison.of(sample);
         return condition.leaves().anyMatch(Undecidable.class::isInstance)
                 ? computed(sample, comparison).orElse(condition)
                 : condition;
+    }
+
+    /** Of a chunked body, HAProxy measures only what one buffer holds, which cannot exceed such a size. */
+    private boolean exceedsBuffer(List<String> comparison) {
+        long buffer = file.global()
+                .use("tune.bufsize")
+                .map(line -> line.number(line.word(1).replaceFirst("(?i)k$", ""))
+                        * (line.word(1).matches("[0-9]+") ? 1L : 1024L))
+                .orElse((long) FrontendTranslator.DEFAULT_BUFFER_BYTES);
+        return String.join(" ", comparison).matches("g[te] [0-9]{1,18}") && Long.parseLong(comparison.get(1)) >= buffer;
     }
 
     /** Headgate decodes the names of parameters and HAProxy does not, so this searches the query's text. */
@@ -228,7 +253,7 @@ record AclReader(
                 .of(FetchedSample.part(Subject.VARIABLE, "query"));
     }
 
-    /** Looks a client or a host up in a map file for each list that is not on this machine. */
+    /** Looks a value up in a map file for each list that is not on this machine. */
     private AclCondition withMissingLists(
             String fetch, List<String> lists, AclComparison inline, HaproxyDirective line) {
         var samples = new SampleExpressions(file, branch, line);
@@ -236,7 +261,14 @@ record AclReader(
         String match = sample instanceof FetchedSample.Part part
                 ? switch (part.subject()) {
                     case CLIENT, ADDRESS -> inline.method().matches("|ip") ? "ip" : "";
-                    case AUTHORITY -> inline.method().matches("|str") ? "str" : "";
+                    case AUTHORITY, HOST -> inline.method().matches("|str") ? "str" : "";
+                    // A map sees one text, where HAProxy tests each occurrence.
+                    case HEADER, HEADER_ITEM, COOKIE, PARAMETER ->
+                        inline.method().matches("|str") && !inline.mustBeExact().getAsBoolean() ? "str" : "";
+                    case PATH ->
+                        inline.method().matches("|str")
+                                ? "str"
+                                : inline.method().equals("beg") ? "beg" : "";
                     default -> "";
                 }
                 : "";
@@ -247,7 +279,7 @@ record AclReader(
         if (!inline.texts().isEmpty()) {
             any.add(inline.of(sample));
         }
-        String key = fetch + (inline.ignoreCase() && match.equals("str") ? ",lower" : "");
+        String key = fetch + (inline.ignoreCase() && !match.equals("ip") ? ",lower" : "");
         var found = new AclComparison("found", /* ignoreCase= */ false, List.of(), inline.mustBeExact(), line.entry());
         for (String list : lists) {
             line.entry()

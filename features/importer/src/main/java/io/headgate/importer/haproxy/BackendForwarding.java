@@ -69,7 +69,7 @@ final class BackendForwarding {
         branch.variable("timeout tunnel")
                 .flatMap(FetchedSample::template)
                 .ifPresent(time -> route.put("tunnel-timeout", time));
-        route.put("retries", retries(backend));
+        route.put("retries", retries(branch, backend));
         replies.addErrorPages(branch, route);
         branch.decide(
                 backend.name(),
@@ -209,11 +209,17 @@ final class BackendForwarding {
                         .min(Comparator.naturalOrder()));
     }
 
-    private static OutputMap retries(HaproxySection backend) {
-        int attempts =
-                backend.use("retries").map(line -> line.number(line.word(1))).orElse(DEFAULT_RETRIES);
+    private static OutputMap retries(RequestBranch branch, HaproxySection backend) {
+        int attempts = branch.variable("retries")
+                .flatMap(FetchedSample::template)
+                .map(count -> Integer.parseInt(count.text()))
+                .or(() -> backend.use("retries").map(line -> line.number(line.word(1))))
+                .orElse(DEFAULT_RETRIES);
         if (attempts > MAX_RETRIES) {
-            backend.use("retries").orElseThrow().entry().differs("Headgate retries at most " + MAX_RETRIES + " times.");
+            backend.use("retries")
+                    .orElse(backend.header())
+                    .entry()
+                    .differs("Headgate retries at most " + MAX_RETRIES + " times.");
         }
         Optional<HaproxyDirective> retryOn = backend.use("retry-on");
         Set<Object> causes = new LinkedHashSet<>();

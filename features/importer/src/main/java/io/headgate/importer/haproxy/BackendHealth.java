@@ -37,6 +37,10 @@ final class BackendHealth {
     private static final Pattern EXPECT_OPTION =
             Pattern.compile("min-recv|comment|on-(success|error)|status-code|tout-status");
 
+    /** A regular expression that searches for one literal text. */
+    private static final Pattern PLAIN_SEARCH =
+            Pattern.compile("(?:\\.\\*)?(?:[^\\\\.^$|?*+()\\[{]|\\\\\\p{Punct})++(?:\\.\\*)?");
+
     private static final int MAX_STATUS_CHARACTERS = 128;
     private static final Duration MIN_TIMEOUT = Duration.ofMillis(10);
     private static final Duration MIN_INTERVAL = Duration.ofMillis(100);
@@ -226,14 +230,13 @@ final class BackendHealth {
     private boolean addStep(HaproxyDirective line) {
         boolean expects = line.is("tcp-check expect");
         String kind = line.word(expects ? 2 : 1);
-        if (!kind.matches(expects ? "r?string|binary" : "send|send-binary") || steps.size() >= MAX_STEPS) {
+        if (!kind.matches(expects ? "string|binary" : "send|send-binary") || steps.size() >= MAX_STEPS) {
             return false;
         }
         String data = line.word(expects ? 3 : 2);
         if (data.isEmpty()
                 || data.length() > MAX_STEP_CHARACTERS
-                || (kind.endsWith("binary") && !data.matches("(\\p{XDigit}{2})+"))
-                || (kind.equals("rstring") && !WholeRegex.quote(data).equals(data))) {
+                || (kind.endsWith("binary") && !data.matches("(\\p{XDigit}{2})+"))) {
             return false;
         }
         if (data.matches("(?is)auth\\s.*")) {
@@ -336,6 +339,15 @@ final class BackendHealth {
                 && EXPECT_OPTION.matcher(words.get(2)).matches()) {
             words.subList(2, 4).clear();
         }
+        int kind = words.indexOf("rstring");
+        if (kind > 0
+                && kind == words.size() - 2
+                && PLAIN_SEARCH.matcher(words.getLast()).matches()) {
+            words.set(kind, "string");
+            words.set(
+                    kind + 1,
+                    words.getLast().replaceAll("^\\.\\*|(?<!\\\\)\\.\\*$", "").replaceAll("\\\\(.)", "$1"));
+        }
         return new HaproxyDirective(words, line.entry());
     }
 
@@ -346,6 +358,13 @@ final class BackendHealth {
                 case "uri" -> path(line.word(i + 1), line);
                 case "hdr" -> header(line.word(++i), line.word(i + 1).strip(), line);
                 case "ver", "comment" -> {}
+                case "uri-lf" -> {
+                    if (line.word(i + 1).contains("%")) {
+                        line.entry().unsupported("The path of a check has no variables.");
+                    } else {
+                        path(line.word(i + 1), line);
+                    }
+                }
                 default -> line.entry().unsupported("A check cannot send " + line.word(i) + ".");
             }
         }
@@ -367,8 +386,7 @@ final class BackendHealth {
         boolean negated = line.word(2).equals("!");
         String kind = line.word(negated ? 3 : 2);
         String pattern = line.word(negated ? 4 : 3);
-        boolean isText = kind.equals("string")
-                || (kind.equals("rstring") && WholeRegex.quote(pattern).equals(pattern));
+        boolean isText = kind.equals("string");
         Optional<WholeRegex> regex = WholeRegex.ofSearch(pattern, /* ignoreCase= */ false);
         if (isText && !negated && !health.has("body") && pattern.length() <= MAX_STEP_CHARACTERS) {
             health.put("body", pattern);

@@ -33,7 +33,8 @@ record BackendServer(HaproxyDirective line, String name, String address, Keyword
             + "|cookie|disabled|enabled|error-limit|fall|(down|fast)?inter|guid|id|init-(addr|state)|max-reuse|maxconn"
             + "|maxqueue|minconn|observe|on-error|on-marked-down|pool-.*|port|proto|resolve.*|rise|send-proxy(-v2.*)?"
             + "|slowstart|sni|ssl|ssl-m(ax|in)-ver|ssl-reuse|sslv3|tlsv1[01]|tls-tickets|ciphers|ciphersuites|tcp-ut"
-            + "|crt|tfo|verify|verifyhost|weight|ws|(force-)?tlsv1[23]|npn|allow-0rtt|(non-)?stick|track");
+            + "|crt|tfo|verify|verifyhost|weight|ws|(force-)?tlsv1[23]|npn|allow-0rtt|(non-)?stick|track"
+            + "|hash-key|strict-maxconn");
 
     /** The options that Headgate ignores, although a client or a server could notice. */
     private static final Pattern IGNORED = Pattern.compile(
@@ -53,6 +54,7 @@ record BackendServer(HaproxyDirective line, String name, String address, Keyword
             } else if (line.is("server") || line.is("server-template")) {
                 int address = line.is("server") ? 2 : 3;
                 KeywordOptions options = defaults.then(KeywordOptions.of(line, address + 1, WITH_VALUE));
+                options = withoutIdle(options, line.word(address), backend);
                 options.account(HANDLED);
                 options.reportIgnored(IGNORED);
                 line.entry().translated();
@@ -62,6 +64,39 @@ record BackendServer(HaproxyDirective line, String name, String address, Keyword
             }
         }
         return servers;
+    }
+
+    /** Returns the options without those that have no effect on this server. */
+    private static KeywordOptions withoutIdle(KeywordOptions options, String address, HaproxySection backend) {
+        List<Option> effective = new ArrayList<>();
+        for (Option option : options.options()) {
+            boolean isIdle = switch (option.name().replaceFirst("^no-", "")) {
+                case "agent-check", "agent-addr", "agent-inter", "agent-port", "agent-send" ->
+                    !options.has("agent-check");
+                case "addr" ->
+                    !options.has("agent-check")
+                            && (!options.has("check")
+                                    || (options.has("port")
+                                            && option.value().equals(BindAddress.hostAndPort(address)[0])));
+                case "check-proto" ->
+                    !options.has("check")
+                            || option.value()
+                                    .equals(options.get("proto")
+                                            .map(Option::value)
+                                            .orElse("h1"));
+                case "proxy-v2-options" ->
+                    options.options().stream().noneMatch(other -> other.name().startsWith("send-proxy-v2"));
+                case "on-marked-up" ->
+                    backend.directives().stream().noneMatch(line -> line.words().contains("backup"));
+                default -> false;
+            };
+            if (isIdle) {
+                option.entry().translated();
+            } else {
+                effective.add(option);
+            }
+        }
+        return new KeywordOptions(effective);
     }
 
     /** Returns the name of a backend's server, if it has exactly one. */

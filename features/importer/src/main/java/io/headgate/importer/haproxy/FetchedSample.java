@@ -30,8 +30,10 @@ sealed interface FetchedSample {
     /** The path, which a rule may have rewritten, with the original query. */
     record Target(FetchedSample path) implements FetchedSample {}
 
-    /** The HTTP version, such as {@code 1.1}. */
-    record Version() implements FetchedSample {}
+    /** A value that depends only on the HTTP version, with one text for each of {@link #PROTOCOLS}. */
+    record Version(List<String> values) implements FetchedSample {
+        static final List<String> PROTOCOLS = List.of("HTTP/1.0", "HTTP/1.1", "HTTP/2");
+    }
 
     /** The {@code Host} header followed by the path. */
     record Base(FetchedSample path) implements FetchedSample {}
@@ -79,7 +81,7 @@ sealed interface FetchedSample {
             OptionalInt requestsPerConnection)
             implements FetchedSample {}
 
-    /** A general purpose counter, which is positive under a condition and otherwise 0. */
+    /** A counter that is positive under a condition and otherwise 0. */
     record Flag(AclCondition isSet) implements FetchedSample {}
 
     /** A stand-in for a value that Headgate lacks. It suits routing, but not access rules. */

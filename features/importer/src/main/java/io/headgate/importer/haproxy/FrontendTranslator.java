@@ -33,7 +33,7 @@ final class FrontendTranslator {
     private static final List<String> PRIVATE_NETWORKS =
             List.of("127.0.0.0/8", "::1/128", "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7");
     private static final int MAX_CONNECTIONS = 10_000_000;
-    private static final int DEFAULT_BUFFER_BYTES = 16 << 10;
+    static final int DEFAULT_BUFFER_BYTES = 16 << 10;
     private static final int MAX_HEAD_BYTES = 1 << 20;
     private static final int MAX_LINE_BYTES = 64 << 10;
     private static final int MAX_HEADERS = 1_000;
@@ -45,7 +45,10 @@ final class FrontendTranslator {
     /** One address of a frontend. */
     private record Bound(HaproxySection frontend, BindAddress address, List<ProxyRule> rules, boolean isHttp) {
         boolean isPlainHttp() {
-            return isHttp && !address.isTls() && !address.options().has("accept-proxy");
+            return isHttp
+                    && !address.isTls()
+                    && !address.options().has("accept-proxy")
+                    && frontend.all("tcp-request connection expect-proxy").isEmpty();
         }
     }
 
@@ -228,6 +231,15 @@ final class FrontendTranslator {
         putTimeout(listener, "head", head);
         putTimeout(listener, "idle", frontend.timeout("http-keep-alive").or(() -> head));
         putTimeout(listener, "body", frontend.timeout("client"));
+        List<String> senders = actions.proxySenders(start);
+        if (!senders.isEmpty()) {
+            listener.put("proxy-protocol", true).put("trusted-proxies", senders);
+        }
+        if (!start.bind().isTls()
+                && !start.bind().hasHttp2()
+                && frontend.use("option disable-h2-upgrade").isPresent()) {
+            listener.put("http2", false);
+        }
         headLimits(listener);
         replies.addListenerPages(start, listener);
         frontend.use("option http-restrict-req-hdr-names").ifPresent(line -> {
@@ -281,12 +293,14 @@ final class FrontendTranslator {
             HaproxySection frontend, BindAddress address, List<PlannedRoute> routes, OutputMap listener) {
         KeywordOptions options = address.options();
         options.get("maxconn")
-                .map(Option::number)
                 .or(() -> frontend.use("maxconn")
                         .or(() -> file.global().use("maxconn"))
-                        .map(line -> line.number(line.word(1))))
-                .filter(limit -> limit > 0)
-                .ifPresent(limit -> listener.map("limits").put("connections", Math.min(limit, MAX_CONNECTIONS)));
+                        .map(line -> new Option("maxconn", line.word(1), line)))
+                .filter(limit -> limit.number() > 0)
+                .ifPresent(limit -> {
+                    listener.map("limits").put("connections", Math.min(limit.number(), MAX_CONNECTIONS));
+                    limit.entry().differs("A listener closes further connections, which HAProxy lets wait.");
+                });
         if (address.port() == 0) {
             options.get("mode").ifPresent(mode -> {
                 if (!mode.value().matches("0*[0-7]{1,3}")) {

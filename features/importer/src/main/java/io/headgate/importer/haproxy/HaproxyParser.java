@@ -210,7 +210,10 @@ final class HaproxyParser {
         if (current == null) {
             throw directive.error("outside a section (expected: global, defaults, frontend, backend or listen first)");
         }
-        current.add(directive);
+        current.add(
+                directive.is("dispatch") && current.all("server").isEmpty()
+                        ? new HaproxyDirective(List.of("server", "dispatch", directive.word(1)), directive.entry())
+                        : directive);
         switch (directive.word(0)) {
             case "setenv" -> environment.put(directive.word(1), directive.word(2));
             case "presetenv" -> environment.putIfAbsent(directive.word(1), directive.word(2));

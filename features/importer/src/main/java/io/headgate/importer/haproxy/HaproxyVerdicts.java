@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Gives a verdict to the directives that the translation has not used: those that Headgate does not need, those that it
@@ -14,6 +15,12 @@ import java.util.regex.Pattern;
  */
 final class HaproxyVerdicts {
     static final String NO_CACHE = "Headgate has no response cache.";
+
+    private static final String NO_SECTION = "Headgate has no equivalent of this section.";
+
+    /** The options that only a proxy in HTTP mode reads. */
+    private static final Pattern HTTP_OPTION = Pattern.compile(
+            "accept-(invalid|unsafe)-.*|checkcache|h1-case-adjust-.*|http-use-proxy-header|http[-_]proxy|http-drop-.*");
 
     private static final String OWN_RESPONSE = "Headgate sends its own response for such errors.";
 
@@ -59,6 +66,22 @@ final class HaproxyVerdicts {
                             + "|(cli|srv)?tcpka|tcp-smart-.*|splice-.*|http-use-htx|independ[ae]nt-streams|contstats"
                             + "|socket-stats|use-small-buffers)",
                     "It only tunes HAProxy's own process."),
+            unnecessary(
+                    "source (0\\.0\\.0\\.0|\\*)(:0)?$|(max(conn|sess)rate|rate-limit sessions) 0|ocsp-update.mode off|ocsp-update.disable",
+                    "It states the default."),
+            unnecessary(
+                    "filter trace|debug\\..*|force-cfg-parser-pause|stats-file|max-checks-per-thread|shm-stats-file.*",
+                    "It only serves HAProxy's own diagnostics."),
+            unnecessary("set-var(-fmt)?|option disable-h2-upgrade", "It has no effect on any request."),
+            differs(
+                    "option accept-(invalid-http|unsafe-violations-in-http)-request",
+                    "Headgate accepts bytes above 127 in a URL, but rejects malformed headers and versions."),
+            unsupported(
+                    "option accept-(invalid-http|unsafe-violations-in-http)-response",
+                    "Headgate responds with 502 if an endpoint's response is malformed. Fix the endpoint."),
+            differs(
+                    "h1-case-adjust(-file)?|option h1-case-adjust-.*",
+                    "Headgate keeps the case in which it receives a header's name, and writes those that it adds in lower case."),
             unnecessary("cluster-secret|limited-quic", "Only a listener for QUIC uses it."),
             unnecessary("(option )?redispatch|retries", "Headgate retries a failed connection on another endpoint."),
             differs("stats socket", "There is no runtime API. Use headgate status, drain and apply."),
@@ -147,9 +170,51 @@ final class HaproxyVerdicts {
                         section,
                         entry -> entry.differs(
                                 "Nodes exchange no stick tables. Give a rate limit scope: global to share it."));
-            case "cache" -> whole(section, entry -> entry.unsupported(NO_CACHE));
-            default -> whole(section, entry -> entry.unsupported("Headgate has no equivalent of this section."));
+            case "cache", "mailers", "ring" -> {
+                String advice = section.kind().equals("cache") ? NO_CACHE : NO_SECTION;
+                boolean isUsed = isNamed(section, file);
+                whole(section, entry -> {
+                    if (isUsed) {
+                        entry.unsupported(advice);
+                    } else {
+                        entry.unnecessary("No directive uses this section.");
+                    }
+                });
+            }
+            default -> whole(section, entry -> entry.unsupported(NO_SECTION));
         }
+    }
+
+    private static Stream<HaproxyDirective> directives(HaproxyFile file) {
+        return file.sections().stream().flatMap(section -> section.ownDirectives().stream());
+    }
+
+    /** Returns whether a directive refers to a cache, a ring or a list of mailers. */
+    private static boolean isNamed(HaproxySection section, HaproxyFile file) {
+        return directives(file)
+                .anyMatch(line -> section.kind().equals("ring")
+                        ? line.words().stream().anyMatch(word -> word.endsWith(section.name()))
+                        : line.words().contains(section.name())
+                                && line.words().stream().anyMatch(word -> word.matches("cache.*|mailers")));
+    }
+
+    /** Returns whether a directive configures something that the file never switches on. */
+    private static boolean isIdle(HaproxyDirective line, HaproxyFile file) {
+        String keyword = line.word(0);
+        if (line.is("option")
+                && line.words().size() > 1
+                && HTTP_OPTION.matcher(line.word(1)).matches()) {
+            return file.sections("frontend", "backend", "listen").stream()
+                    .noneMatch(proxy -> proxy.all("option").contains(line) && proxy.isHttp());
+        }
+        String required = keyword.equals("email-alert")
+                ? "email-alert mailers .*"
+                : keyword.equals("lua-prepend-path")
+                        ? "lua-load.*"
+                        : keyword.startsWith("h1-case-adjust") ? "option h1-case-adjust-.*" : "";
+        return !required.isEmpty()
+                && directives(file)
+                        .noneMatch(other -> String.join(" ", other.words()).matches(required));
     }
 
     /** Checks the content, because a custom page often replaces the stock one under the same name. */
@@ -179,7 +244,7 @@ final class HaproxyVerdicts {
                 line.entry().unnecessary("HAProxy ignores it in TCP mode.");
             } else if (!line.entry().hasVerdict() && isCustomPageForBadRequests(line, file)) {
                 line.entry().unsupported(OWN_RESPONSE);
-            } else if (!line.entry().hasVerdict() && LegacyRules.action(line).isPresent()) {
+            } else if (!line.entry().hasVerdict() && (LegacyRules.action(line).isPresent() || isIdle(line, file))) {
                 line.entry().unnecessary("It has no effect on any request.");
             } else if (!line.entry().hasVerdict() || line.is("stats admin")) {
                 String text = String.join(" ", line.words()).replaceAll("\\s", " ");

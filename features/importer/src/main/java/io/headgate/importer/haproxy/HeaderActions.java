@@ -9,6 +9,7 @@ import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
 import io.headgate.importer.source.Ledger;
+import io.headgate.importer.source.UnsetVariables;
 import io.headgate.importer.tls.ClientAuthSettings;
 import io.headgate.proxy.template.Template;
 import java.util.Locale;
@@ -62,6 +63,13 @@ record HeaderActions(ProxyRule rule, SampleExpressions samples) {
         if (name.endsWith(":")) {
             action.entry().differs("The name is sent without its colon.");
             name = name.substring(0, name.length() - 1);
+        }
+        if (!TextRule.TOKEN.accepts(name)
+                && action.is("del-header")
+                && action.words().size() == 2
+                && UnsetVariables.in(action.word(1)).isEmpty()) {
+            action.entry().unnecessary("HAProxy takes it for a name, which no header has.");
+            return Optional.empty();
         }
         if (!TextRule.TOKEN.accepts(name)
                 && !(action.is("del-header") && action.words().size() > 2)) {

@@ -13,6 +13,7 @@ import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.source.Ledger;
 import io.headgate.proxy.template.Template;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -368,6 +369,51 @@ final class LocalReplies {
                         || reply.action().has("error-pages")
                         || reply.action().map("respond").has("body"))
                 .map(reply -> replacing(TOO_MANY_REQUESTS, reply));
+    }
+
+    /** Returns the entry of {@code error-pages} for a rule that replaces the endpoints' responses with some statuses. */
+    Optional<OutputMap> replacement(RequestBranch branch, HaproxyDirective action, List<Integer> statuses) {
+        // The page is the response to another request, which knows nothing of the endpoint's.
+        if (action.words().stream().anyMatch(word -> word.matches("(?s).*%[\\[{a-zA-Z].*|lf-file"))
+                || (action.is("redirect")
+                        && !String.join(" ", action.words()).matches("redirect( code 30[12378]| location \\S+)+"))) {
+            return Optional.empty();
+        }
+        Reply reply;
+        if (action.is("redirect")) {
+            var options = KeywordOptions.of(action, 1, Pattern.compile("location|code"));
+            reply = redirect(
+                    options.get("code").map(Option::number).orElse(302),
+                    ValueTemplate.literal(options.value("location")),
+                    action.entry());
+        } else {
+            reply = parse(branch, action, action.is("deny") ? 502 : 200);
+        }
+        action.entry()
+                .differs(
+                        "It also replaces Headgate's own errors with these statuses, and http-after-response does not edit the page.");
+        OutputMap entry = replacing(statuses.getFirst(), reply);
+        if (entry.has("internal-redirect")) {
+            // With "target", a request with a body would keep the endpoint's response.
+            OutputMap sent = reply.action().map(reply.action().has("redirect") ? "redirect" : "respond");
+            entry.put("as", Objects.requireNonNull(sent.get("status")));
+        } else if (!entry.has("as")) {
+            entry.put("as", statuses.getFirst());
+        }
+        return Optional.of(entry.put("status", ranges(statuses)).put("from-endpoints", true));
+    }
+
+    /** Returns ascending statuses with each run as a range, such as {@code 500-599}. */
+    private static List<Object> ranges(List<Integer> statuses) {
+        List<Object> ranges = new ArrayList<>();
+        int start = 0;
+        for (int i = 0; i < statuses.size(); i++) {
+            if (i + 1 == statuses.size() || statuses.get(i + 1) > statuses.get(i) + 1) {
+                ranges.add(start == i ? statuses.get(i) : statuses.get(start) + "-" + statuses.get(i));
+                start = i + 1;
+            }
+        }
+        return ranges;
     }
 
     private OutputMap replacing(int status, Reply reply) {

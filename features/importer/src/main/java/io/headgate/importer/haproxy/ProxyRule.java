@@ -60,8 +60,7 @@ record ProxyRule(
                     line.is("filter") && !line.word(1).matches("compression|cache|fcgi-app|trace|bwlim-.*|opentracing");
             if (isPlugin
                     || isMisspeltRestriction(line)
-                    || (OTHER_RESTRICTION.matcher(line.word(0)).matches()
-                            && !(section.isHttp() && LegacyRules.action(line).isPresent()))) {
+                    || (OTHER_RESTRICTION.matcher(line.word(0)).matches() && !isLegacyRule(section, line))) {
                 rules.add(synthetic(section, line, line.words(), line.is("block") ? line.wordsFrom(1) : List.of()));
             }
         }
@@ -79,6 +78,13 @@ record ProxyRule(
         rules.addAll(LegacyRules.ofRequest(section));
         rules.addAll(ofKeyword(section, "redirect"));
         return rules;
+    }
+
+    /** A denial also covers the statistics page, whose rule precedes those of {@link LegacyRules}. */
+    private static boolean isLegacyRule(HaproxySection section, HaproxyDirective line) {
+        return section.isHttp()
+                && LegacyRules.action(line).isPresent()
+                && (line.word(0).endsWith("del") || section.all("stats").isEmpty());
     }
 
     /** Turns {@code allow if A} and then {@code auth} into {@code auth unless A} and then {@code allow}. */
@@ -155,13 +161,21 @@ record ProxyRule(
     boolean controlsAccess() {
         return !action.word(0)
                 .matches("use_backend|use-server|" + FORWARD
-                        + "|capture|track-sc.|wait-for-.*|cache-.*|(un)?set-.*|(add|del|replace)-.*");
+                        + "|capture|do-log|track-sc.|wait-for-.*|cache-.*|(un)?set-.*|(add|del|replace)-.*");
     }
 
     /** Returns whether the action only refuses the request. */
     boolean rejects() {
         return !isForResponse()
-                && (action.word(0).matches("deny|block|tarpit|reject|silent-drop") || action.is("return status 429"));
+                && (action.word(0).matches("deny|block|tarpit|reject|silent-drop")
+                        || String.join(" ", action.words()).matches("(?s)return status [45].*"));
+    }
+
+    /** Returns whether an ACL in the condition, which may be negated, can only spare a request a restriction. */
+    boolean isExemptedBy(boolean isNegated) {
+        return isNegated
+                ? rejects() || action.is("auth")
+                : !isForResponse() && action.word(0).matches("allow|accept");
     }
 
     /** Returns the words of the rule and of its ACLs. */

@@ -23,7 +23,28 @@ record RewriteActions(HaproxyDirective action, SampleExpressions samples) {
     private static final Pattern FIXED_START = Pattern.compile("\\^(?:[\\w/-]|\\\\[./])+");
     private static final Pattern URL_TEXT = Pattern.compile("[!-~&&[^#\"<>\\\\^`|]]*");
 
+    /** The usual first group for the scheme and host, which only the URL of a proxy request or of HTTP/2 has. */
+    private static final Pattern OPTIONAL_ORIGIN =
+            Pattern.compile("\\^?\\((?:\\[\\^(?:/:|:/)][*+]|https\\?)://\\[\\^/][*+]\\)\\?(.*)");
+
+    private static final Pattern SAME_ORIGIN = Pattern.compile("(?i)https?://%\\[(?:req\\.)?hdr\\(host\\)]([/%].*)");
+    private static final Pattern FIXED_URL = Pattern.compile("\\^(?:[\\w/-]|\\\\?[./])+\\$");
+
     Optional<RuleEffect> effect() {
+        Matcher origin = OPTIONAL_ORIGIN.matcher(action.word(1));
+        if (action.is("replace-uri") && origin.matches() && action.word(2).lastIndexOf("\\1") == 0) {
+            return replace(
+                    "^" + origin.group(1),
+                    LegacyRules.renumbered(action.word(2).substring(2), -1),
+                    /* ignoreCase= */ false);
+        }
+        Matcher absolute = SAME_ORIGIN.matcher(action.word(1));
+        if (action.is("set-uri") && absolute.matches()) {
+            action.entry().differs("The request line has the path and the query, without the scheme and host.");
+            return new RewriteActions(
+                            new HaproxyDirective(List.of("set-uri", absolute.group(1)), action.entry()), samples)
+                    .effect();
+        }
         Matcher substitution = SUBSTITUTION.matcher(action.word(1));
         if (action.word(0).startsWith("replace-")) {
             return replace(
@@ -97,6 +118,16 @@ record RewriteActions(HaproxyDirective action, SampleExpressions samples) {
             return Optional.empty();
         }
         boolean readsQuery = !action.word(0).endsWith("-path");
+        if (readsQuery
+                && FIXED_URL.matcher(search).matches()
+                && samples.branch().path() instanceof FetchedSample.Part
+                && samples.branch().query().equals(RequestBranch.QUERY)) {
+            return replacePath(search, replacement, ignoreCase)
+                    .map(effect -> new RuleEffect(
+                            AclCondition.allOf(List.of(effect.requires(), UrlComparison.isEmpty("query"))),
+                            effect.action(),
+                            /* fallback= */ null));
+        }
         if (readsQuery
                 && FIXED_START.matcher(search).matches()
                 && samples.branch().path() instanceof FetchedSample.Part) {

@@ -11,10 +11,12 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs a frontend's rules on all requests at once, as the package's manual describes. Used for one plan. */
@@ -114,11 +116,24 @@ final class RoutePlanner {
             editHeaders(rule, effect, written, branch);
             return;
         }
+        if (replacesResponse(rule, written, branch)) {
+            return;
+        }
         if (actions.applyByMap(rule, written, branch)) {
             rule.line().entry().translated();
             return;
         }
         AclCondition condition = withoutRates(rule, written, branch).mapLeaves(RoutePlanner::forRouting);
+        if (rule.rejects()
+                && condition
+                        .leaves()
+                        .filter(Undecidable.class::isInstance)
+                        .distinct()
+                        .toList()
+                        .equals(List.of(UrlComparison.DOT_SEGMENTS))) {
+            rule.line().entry().differs("It also rejects the paths that have dot segments or start with two slashes.");
+            condition = condition.possibly();
+        }
         if (rule.line().entry().isUntranslated() || condition.leaves().anyMatch(Undecidable.class::isInstance)) {
             rule.editedParts().ifPresent(branch::obscure);
         }
@@ -157,6 +172,27 @@ final class RoutePlanner {
         return open.isPresent();
     }
 
+    /** Turns a rule that replaces the responses with some statuses into an error page, and returns whether it did. */
+    private boolean replacesResponse(ProxyRule rule, AclCondition condition, RequestBranch branch) {
+        if (!rule.ruleSet().equals("http-response") || !rule.action().word(0).matches("return|redirect|deny")) {
+            return false;
+        }
+        Map<Boolean, List<AclCondition>> byStatus = condition.conjuncts().stream()
+                .collect(Collectors.partitioningBy(part -> !part.statuses().isEmpty()));
+        List<Integer> statuses =
+                AclCondition.allOf(byStatus.getOrDefault(true, List.of())).statuses();
+        AclCondition request = AclCondition.allOf(byStatus.getOrDefault(false, List.of()));
+        if (statuses.isEmpty()
+                || statuses.getFirst() < 300
+                || statuses.contains(304)
+                || !request.leaves().map(RoutePlanner::forRouting).allMatch(ValueTest.class::isInstance)) {
+            return false;
+        }
+        Optional<OutputMap> page = actions.replies().replacement(branch, rule.action(), statuses);
+        page.ifPresent(entry -> fork(branch, request, taken -> taken.route().add("error-pages", entry.copy())));
+        return page.isPresent();
+    }
+
     private static void editHeaders(ProxyRule rule, RuleEffect effect, AclCondition condition, RequestBranch branch) {
         if (rule.line().entry().isUntranslated()) {
             rule.editedParts().ifPresent(branch::obscure);
@@ -170,7 +206,7 @@ final class RoutePlanner {
 
     /** Gives limits to the requests that a rule rejects above a rate, and returns the rest of its condition. */
     private AclCondition withoutRates(ProxyRule rule, AclCondition condition, RequestBranch branch) {
-        if (!rule.rejects() || branch.isTcp()) {
+        if (!actions.rejects(rule) || branch.isTcp()) {
             return condition;
         }
         List<AclCondition> others = new ArrayList<>();

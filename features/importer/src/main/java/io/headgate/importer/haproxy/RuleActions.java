@@ -9,6 +9,7 @@ import io.headgate.importer.output.Units;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.source.Ledger;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -36,6 +37,9 @@ final class RuleActions {
 
     /** The rule set of a redirect with {@code append-slash}, once the path is known not to end with one. */
     private static final String APPENDING_SLASH = "append-slash";
+
+    /** The action that responds to {@code monitor-uri} if no {@code monitor fail} holds. */
+    private static final String MONITOR_READY = "monitor-ready";
 
     private final HaproxyFile file;
     private final OutputConfig output;
@@ -71,6 +75,28 @@ final class RuleActions {
             FetchedSample time = FetchedSample.constant(written.isZero() ? "none" : Units.timeout(written));
             return Optional.of(RuleEffect.harmless(
                     taken -> taken.setVariable("timeout " + rule.action().word(1), time)));
+        }
+        if (String.join(" ", rule.action().words()).matches("set-retries [0-9]{1,3}")) {
+            return Optional.of(
+                    assignment("retries", FetchedSample.constant(rule.action().word(1))));
+        }
+        if (rule.action().is("switch-mode http") && rule.section().isHttp()) {
+            entry.unnecessary("The section is in HTTP mode already.");
+            return Optional.empty();
+        }
+        if (name.equals("expect-proxy")
+                && !branch.isTcp()
+                && !proxySenders(branch).isEmpty()) {
+            entry.differs("These networks are the listener's trusted-proxies, whose forwarding headers count too.");
+            return Optional.empty();
+        }
+        if (rule.action().is("normalize-uri") && rule.action().word(1).matches("path-strip-dot(dot)?")) {
+            entry.differs("Headgate resolves the dot segments of every path, before any rule.");
+            return Optional.of(new RuleEffect(AclCondition.never(), _ -> {}, /* fallback= */ null));
+        }
+        if (name.equals("do-log")) {
+            entry.unsupported("Headgate logs a request once, when it ends.");
+            return Optional.empty();
         }
         if (rule.action().is("set-log-level silent")) {
             return Optional.of(RuleEffect.harmless(taken -> taken.logTo("off")));
@@ -118,6 +144,20 @@ final class RuleActions {
                 Optional.of(RuleEffect.harmless(taken -> forwarding.forward(taken, rule)));
             default -> Optional.of(RuleEffect.restricting(rule, taken -> end(rule, taken)));
         };
+    }
+
+    /**
+     * Returns the networks of which {@code expect-proxy} requires a PROXY header. There are none if the frontend has
+     * further rules for connections, which would test the address of the sender.
+     */
+    List<String> proxySenders(RequestBranch start) {
+        List<ProxyRule> rules = ProxyRule.ofSets(start.frontend(), "tcp-request connection");
+        return rules.size() == 1
+                        && rules.getFirst().action().is("expect-proxy layer4")
+                        && AclReader.read(file, start, rules.getFirst()) instanceof AclCondition.ValueTest test
+                        && test.subject() == Subject.CLIENT
+                ? test.patterns().stream().map(AclPattern::text).toList()
+                : List.of();
     }
 
     private static FetchedSample source(ProxyRule rule, SampleExpressions samples) {
@@ -183,10 +223,33 @@ final class RuleActions {
                         && (test.subject() == Subject.CLIENT || test.subject() == Subject.ADDRESS));
     }
 
+    /** Returns whether a rule only refuses requests, itself or through a backend without servers. */
+    boolean rejects(ProxyRule rule) {
+        return rule.rejects() || refusal(rule).isPresent();
+    }
+
+    /** Returns the rule with which the backend of a {@code use_backend} refuses all requests, if it does. */
+    private Optional<ProxyRule> refusal(ProxyRule rule) {
+        return Optional.of(rule.action())
+                .filter(action -> action.is("use_backend"))
+                .flatMap(action -> file.backend(action.word(1)))
+                .filter(backend -> !backend.hasServers())
+                .map(backend -> ProxyRule.ofBackend(rule.section(), backend).getFirst())
+                .map(first -> first.action().is(ProxyRule.FORWARD) ? first.step("deny", "deny_status", "503") : first)
+                .filter(first -> first.rejects() && first.condition().isEmpty());
+    }
+
     /** Gives a branch the limit of a rule, and the page with which that rule rejects requests. */
     void enforce(String limit, ProxyRule rule, RequestBranch branch) {
         Ledger.Entry entry = rule.line().entry();
-        Optional<OutputMap> page = replies.rejection(branch, rule.action());
+        Optional<ProxyRule> refusal = refusal(rule);
+        RequestBranch refused = refusal.isPresent() ? branch.copy() : branch;
+        refusal.ifPresent(first -> {
+            refused.enter(first.section());
+            first.line().entry().translated();
+        });
+        Optional<OutputMap> page =
+                replies.rejection(refused, refusal.orElse(rule).action());
         if (branch.hasLimits() && !page.equals(branch.rejection())) {
             entry.differs("All limits of a route reject with the first page that one of their rules has.");
         } else if (page.isEmpty()) {
@@ -194,6 +257,10 @@ final class RuleActions {
         }
         branch.addLimit(limit);
         branch.rejection().or(() -> page).ifPresent(branch::rejectWith);
+    }
+
+    LocalReplies replies() {
+        return replies;
     }
 
     TableLimits limits() {
@@ -252,11 +319,15 @@ final class RuleActions {
             case "redirect" -> redirect(rule, branch);
             case "monitor-uri" -> {
                 entry.differs("The path also matches with a query.");
-                replies.monitor(branch);
+                List<ProxyRule> steps = new ArrayList<>();
                 for (HaproxyDirective failure : rule.section().all("monitor fail")) {
-                    branch.deny(failure.entry(), "The path cannot report a failure. Use the admin listener's /ready.");
+                    steps.add(ProxyRule.synthetic(
+                            rule.section(), failure, List.of("deny", "deny_status", "503"), failure.wordsFrom(2)));
                 }
+                steps.add(rule.step(MONITOR_READY));
+                branch.continueWith(steps);
             }
+            case MONITOR_READY -> replies.monitor(branch);
             case "reject", "silent-drop" -> branch.decide("drop", OutputMap.of("drop", true));
             case "tarpit" -> {
                 entry.differs("Headgate responds without the delay.");

@@ -7,6 +7,9 @@ import io.headgate.importer.haproxy.syntax.HaproxySection;
 import io.headgate.importer.output.OutputTable;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
+import io.headgate.importer.source.UnsetVariables;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,8 +25,8 @@ import java.util.stream.IntStream;
 record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirective line) {
     private static final String USER = "auth.user";
 
-    /** A header's name, with 1 for its first value or -1 for its last. */
-    private static final Pattern OCCURRENCE = Pattern.compile("([\\w-]{1,128})(?:,(-?1))?");
+    /** A header's name, with the position of a value, which counts from the end if it is negative. */
+    private static final Pattern OCCURRENCE = Pattern.compile("([\\w-]{1,128})(?:,(-?[1-9]))?");
 
     private static final Pattern CALL = Pattern.compile("([\\w.-]+)(?:\\(((?:'[^']*'|\"[^\"]*\"|[^)])*+)\\))?(?:,|$)");
     private static final Pattern FORMAT_ITEM = Pattern.compile("%%|%(?:\\{[^}]*})?(?:\\[(.*?)]|([a-zA-Z]+))");
@@ -34,7 +37,7 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
     private static final Pattern SUBSTITUTION =
             Pattern.compile("regsub\\((?:\"([^\"]*)\"|'([^']*)'|([^,]*)),[\"']?([^,\"'\\\\]*)[\"']?(?:,(i?))?\\)");
 
-    private static final Pattern FIELD = Pattern.compile("(field|word)\\(([1-9]|-1),['\"]?([./-])['\"]?\\)");
+    private static final Pattern FIELD = Pattern.compile("(field|word)\\(([1-9]|-1),['\"]?([./:;=_@-])['\"]?\\)");
 
     /** The variables of log formats, as sample expressions. */
     private static final Map<String, String> FORMAT_VARIABLES = Map.ofEntries(
@@ -44,6 +47,8 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
             Map.entry("fp", "dst_port"),
             Map.entry("f", "fe_name"),
             Map.entry("b", "be_name"),
+            Map.entry("ST", "status"),
+            Map.entry("HV", "capture.req.ver"),
             Map.entry("s", "srv_name"),
             Map.entry("H", "hostname"),
             Map.entry("sslv", "ssl_fc_protocol"),
@@ -77,11 +82,10 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
         for (MatchResult item : FORMAT_ITEM.matcher(format).results().toList()) {
             Optional<ValueTemplate> value = item.group().equals("%%")
                     ? Optional.of(ValueTemplate.literal("%"))
-                    : samples.apply(
-                                    item.group(1) != null
-                                            ? item.group(1)
-                                            : FORMAT_VARIABLES.getOrDefault(item.group(2), ""))
-                            .template();
+                    : text(samples.apply(
+                            item.group(1) != null
+                                    ? item.group(1)
+                                    : FORMAT_VARIABLES.getOrDefault(item.group(2), "%" + item.group(2))));
             if (value.isEmpty()) {
                 line.entry().unsupported("Headgate has no variable for " + item.group() + ".");
                 return value;
@@ -92,8 +96,43 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
         return Optional.of(result.plus(format.substring(end)));
     }
 
+    private Optional<ValueTemplate> text(FetchedSample sample) {
+        if (!(sample instanceof FetchedSample.Version(var values))) {
+            return sample.template();
+        }
+        var table = new OutputTable(ValueTemplate.variable("protocol"));
+        for (int i = 0; i < values.size(); i++) {
+            table.entry(FetchedSample.Version.PROTOCOLS.get(i), ValueTemplate.literal(values.get(i)));
+        }
+        return Optional.of(file.maps().add("version", table));
+    }
+
+    /** Evaluates a variable of log formats that has no fetch. */
+    private FetchedSample formatVariable(String variable) {
+        return switch (variable) {
+            case "%ft" ->
+                FetchedSample.constant(branch.frontend().name() + (branch.bind().isTls() ? "~" : ""));
+            case "%HQ" ->
+                branch.query().equals(RequestBranch.QUERY) && !branch.isObscured("query")
+                        ? FetchedSample.variable("?query")
+                        : unavailable(variable);
+            case "%si", "%sp" ->
+                branch.route().has("pool") && line.is("http-response")
+                        ? new FetchedSample.Text(file.maps()
+                                .group(
+                                        "server",
+                                        "endpoint",
+                                        variable.equals("%si") ? "\\[?([^\\]]*)\\]?:[0-9]+" : ".*:([0-9]+)"))
+                        : unavailable(variable);
+            default -> unavailable(variable);
+        };
+    }
+
     /** Evaluates a fetch and its converters. */
     FetchedSample sample(String expression) {
+        if (expression.startsWith("%")) {
+            return formatVariable(expression);
+        }
         Matcher call = CALL.matcher(expression);
         if (!call.lookingAt()) {
             return unavailable(expression);
@@ -116,8 +155,12 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
                 sample = substitute(sample, substitution);
             } else if (FIELD.matcher(converter).matches()
                     && !branch.isTcp()
+                    && !(isAuthority(sample) && REMOVES_PORT.matcher(converter).matches())
                     && !(sample instanceof FetchedSample.Absent)) {
                 sample = field(sample, converter);
+            } else if (rate.matches() && call.group(1).startsWith("table_") && !sample.equals(branch.source())) {
+                sample = new StickCounters(file, branch, line)
+                        .ofTrackedKey(sample, rate.group(2), Objects.requireNonNullElse(call.group(2), ""));
             } else if (rate.matches() && sample.equals(branch.source())) {
                 sample = new StickCounters(file, branch, line)
                         .fetch(rate, Objects.requireNonNullElse(call.group(2), ""));
@@ -126,6 +169,12 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
             }
         }
         return sample;
+    }
+
+    private static boolean isAuthority(FetchedSample sample) {
+        return (sample instanceof FetchedSample.Approximate(var standIn, var _) ? standIn : sample)
+                        instanceof FetchedSample.Part part
+                && part.subject() == Subject.AUTHORITY;
     }
 
     private FetchedSample substitute(FetchedSample sample, MatchResult call) {
@@ -158,7 +207,7 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
         Matcher call = FIELD.matcher(converter);
         boolean isHost = sample instanceof FetchedSample.Part part
                 && (part.subject() == Subject.AUTHORITY || part.subject() == Subject.HOST);
-        Optional<ValueTemplate> text = isHost && ((FetchedSample.Part) sample).folded()
+        Optional<ValueTemplate> text = isHost && ((FetchedSample.Part) sample).folded() && !converter.contains(":")
                 ? Optional.of(ValueTemplate.variable("host"))
                 : sample.template().flatMap(value -> branch.withoutGroups(value, file.maps()));
         if (!call.matches()
@@ -197,6 +246,16 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
         if (name.equals("status")) {
             return FetchedSample.part(Subject.VARIABLE, name);
         }
+        if (name.endsWith("hdr_cnt")) {
+            return switch (responseFetch("hdr", argument)) {
+                case FetchedSample.Part part ->
+                    new FetchedSample.Flag(UrlComparison.isEmpty(part.name()).negate());
+                case FetchedSample.Text(var text)
+                when text.isLiteral() -> new FetchedSample.Flag(AclCondition.always());
+                case FetchedSample.Absent _ -> new FetchedSample.Flag(AclCondition.never());
+                default -> unavailable(name + " of a response");
+            };
+        }
         return name.endsWith("hdr") && header.matches("[\\w-]+") && !branch.isObscured("response " + header)
                 ? branch.responseHeaders()
                         .edited(header)
@@ -227,7 +286,20 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
                 branch.query().equals(RequestBranch.QUERY)
                         ? FetchedSample.part(Subject.VARIABLE, "query")
                         : new FetchedSample.Text(branch.query());
-            case "ver" -> new FetchedSample.Version();
+            case "ver" -> new FetchedSample.Version(List.of("1.0", "1.1", "2.0"));
+            case "capture.req.ver" -> new FetchedSample.Version(List.of("HTTP/1.0", "HTTP/1.1", "HTTP/2.0"));
+            case "fc_http_major" ->
+                branch.isTcp() ? unavailable(name) : new FetchedSample.Version(List.of("1", "1", "2"));
+            case "baseq" ->
+                text(sample("base"))
+                        .flatMap(base -> formatVariable("%HQ").template().map(base::plus))
+                        .<FetchedSample>map(FetchedSample.Text::new)
+                        .orElse(unavailable(name));
+            case "cook_cnt" ->
+                sample("cook(" + argument + ")") instanceof FetchedSample.Part
+                        ? new FetchedSample.Flag(
+                                AclCondition.test(Subject.COOKIE, argument, List.of(AclPattern.ANYTHING)))
+                        : unavailable(name);
             case "method", "capture.req.method" -> FetchedSample.part(Subject.METHOD, "");
             case "hdr", "fhdr", "hdr_cnt", "fhdr_cnt" -> header(bare, argument);
             case "url_param", "urlp" -> named(Subject.PARAMETER, name, argument);
@@ -236,9 +308,11 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
             case "hdr_ip" -> headerAddress(argument);
             case "capture.req.hdr" -> captured(argument);
             case "date" ->
-                argument.isEmpty()
-                        ? new FetchedSample.Text(file.maps().group("seconds", "time", "([0-9]+).*"))
-                        : unavailable(name);
+                switch (argument) {
+                    case "", "0" -> new FetchedSample.Text(file.maps().group("seconds", "time", "([0-9]+).*"));
+                    case "0,ms" -> new FetchedSample.Text(format("%Ts%ms").orElseThrow());
+                    default -> unavailable(name);
+                };
             case "date-ms" -> new FetchedSample.Text(file.maps().group("milliseconds", "time", ".*\\.([0-9]+)"));
             case "hdr_val" ->
                 header("hdr", argument) instanceof FetchedSample.Part part
@@ -247,14 +321,35 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
                         : unavailable(name);
             case "src_port" -> FetchedSample.variable("client-port");
             case "unique-id", "uuid" -> FetchedSample.variable("request-id");
-            case "var" ->
-                branch.variable(argument)
-                        .orElse(
-                                argument.matches("(txn|req)\\.[\\w.]+")
-                                        ? new FetchedSample.Absent()
-                                        : unavailable(argument));
+            case "var" -> variable(argument);
             default -> connectionFetch(bare, argument);
         };
+    }
+
+    /** Evaluates {@code var(NAME)} or {@code var(NAME,DEFAULT)}. */
+    private FetchedSample variable(String argument) {
+        String[] parts = argument.split(",", 2);
+        FetchedSample value = branch.variable(parts[0]).orElseGet(() -> initialValue(parts[0]));
+        if (parts.length == 1 || (value instanceof FetchedSample.Text(var text) && text.isLiteral())) {
+            return value;
+        }
+        return value instanceof FetchedSample.Absent ? FetchedSample.constant(parts[1]) : unavailable(argument);
+    }
+
+    /** A variable of the process keeps the constant that the global section gives it, unless a rule changes it. */
+    private FetchedSample initialValue(String variable) {
+        if (variable.matches("(txn|req)\\.[\\w.]+")) {
+            return new FetchedSample.Absent();
+        }
+        return file.global()
+                .use("set-var " + variable)
+                .filter(global -> global.word(2).matches("(str|int|bool|env)\\([^()]*\\)"))
+                .filter(_ -> file.sections().stream()
+                        .flatMap(section -> section.ownDirectives().stream())
+                        .flatMap(each -> each.words().stream())
+                        .noneMatch(word -> word.contains("set-var") && word.contains("(" + variable)))
+                .map(global -> sample(global.word(2)))
+                .orElse(unavailable(variable));
     }
 
     /** Returns the parts of a request that a fetch reads, as {@link RequestBranch#obscure} names them. */
@@ -291,12 +386,43 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
                     "ssl_c_serial" -> certificateFetch(name, argument);
             // Headgate does not accept early data.
             case "ssl_fc_has_early" -> FetchedSample.constant(false);
+            case "src_is_local" -> {
+                line.entry().differs("Only loopback addresses and Unix sockets count as local.");
+                var local = new AclComparison(
+                        "ip",
+                        /* ignoreCase= */ false,
+                        List.of("127.0.0.0/8", "::1", "0.0.0.0"),
+                        /* mustBeExact= */ () -> true,
+                        line.entry());
+                yield approximate(new FetchedSample.Flag(local.of(branch.source())), name);
+            }
+            case "stopping" -> {
+                line.entry().differs("It never holds: a node that stops accepts no connections.");
+                yield FetchedSample.constant(false);
+            }
+            case "fc_rcvd_proxy" ->
+                bind.options().has("accept-proxy")
+                                || branch.frontend()
+                                        .all("tcp-request connection expect-proxy")
+                                        .isEmpty()
+                        ? FetchedSample.constant(bind.options().has("accept-proxy"))
+                        : unavailable(name);
+            case "ssl_fc_alpn" -> {
+                if (!bind.isTls() || branch.isTcp()) {
+                    yield bind.isTls() ? unavailable(name + " in TCP mode") : new FetchedSample.Absent();
+                }
+                line.entry().differs("It is http/1.1 for every client that does not use HTTP/2.");
+                yield new FetchedSample.Version(List.of("http/1.1", "http/1.1", "h2"));
+            }
             case "so_name" ->
                 bind.options().has("name")
                         ? FetchedSample.constant(bind.options().value("name"))
                         : unavailable(name);
             case "dst" ->
                 bind.options().has("accept-proxy")
+                                || !branch.frontend()
+                                        .all("tcp-request connection expect-proxy")
+                                        .isEmpty()
                         ? unavailable("dst behind the PROXY protocol")
                         : FetchedSample.part(Subject.VARIABLE, "local-address");
             case "dst_port" ->
@@ -458,12 +584,16 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
         return !branch.isTcp() && branch.hasOriginalHeader(header);
     }
 
+    private static int position(MatchResult occurrence) {
+        return Integer.parseInt(Objects.requireNonNullElse(occurrence.group(2), "-1"));
+    }
+
     private ValueTemplate item(MatchResult occurrence, String regex, ValueTemplate otherwise) {
-        return file.maps().item(occurrence.group(1), "1".equals(occurrence.group(2)), regex, otherwise);
+        return file.maps().item(occurrence.group(1), position(occurrence), regex, otherwise);
     }
 
     private ValueTemplate address(MatchResult occurrence, boolean isStrict, ValueTemplate otherwise) {
-        return file.maps().address(occurrence.group(1), "1".equals(occurrence.group(2)), isStrict, otherwise);
+        return file.maps().address(occurrence.group(1), position(occurrence), isStrict, otherwise);
     }
 
     /** Without an occurrence, an ACL tests every address of a list, and Headgate only the last. */
@@ -526,6 +656,14 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
                 new FetchedSample.Approximate(convert(standIn, converter), reason);
             case FetchedSample.Part part
             when converter.equals("lower") -> new FetchedSample.Part(part.subject(), part.name(), /* folded= */ true);
+            case FetchedSample.Target(FetchedSample.Part _)
+            when converter.matches("url_enc(\\((query)?\\))?") -> FetchedSample.variable("encoded-uri");
+            case FetchedSample.Text(var text)
+            when text.isLiteral()
+                    && converter.equals("base64")
+                    && UnsetVariables.in(text.text()).isEmpty() ->
+                FetchedSample.constant(
+                        Base64.getEncoder().encodeToString(text.text().getBytes(StandardCharsets.UTF_8)));
             // Headgate's conditions match every encoding of a path.
             case FetchedSample.Part part when part.subject() == Subject.PATH && converter.equals("url_dec") -> sample;
             case FetchedSample.Part part

@@ -107,8 +107,11 @@ final class SampleMaps {
         boolean isFolded = key instanceof FetchedSample.Part part && part.folded();
         FetchedSample unfolded =
                 key instanceof FetchedSample.Part part ? FetchedSample.part(part.subject(), part.name()) : key;
-        Optional<ValueTemplate> text =
-                isPath ? Optional.of(ValueTemplate.variable("decoded-path")) : unfolded.template();
+        boolean isBase = key instanceof FetchedSample.Base(FetchedSample.Part _);
+        Optional<ValueTemplate> text = isPath || isBase
+                ? Optional.of((isBase ? ValueTemplate.variable("authority") : ValueTemplate.EMPTY)
+                        .plus(ValueTemplate.variable("decoded-path")))
+                : unfolded.template();
         if (text.isEmpty()
                 || text.get()
                         .toString()
@@ -129,7 +132,7 @@ final class SampleMaps {
             table.file(absent);
         }
         for (Map.Entry<String, String> entry : entries) {
-            String name = isPath && !method.equals("reg") ? decoded(entry.getKey()) : entry.getKey();
+            String name = (isPath || isBase) && !method.equals("reg") ? decoded(entry.getKey()) : entry.getKey();
             boolean canMatch = !isFolded || method.equals("reg") || name.equals(name.toLowerCase(Locale.ROOT));
             if (canMatch && !add(table, method, name, isFolded, ValueTemplate.literal(entry.getValue()))) {
                 return new FetchedSample.Unavailable(
@@ -140,7 +143,7 @@ final class SampleMaps {
         table.otherwise(ValueTemplate.literal(otherwise));
         FetchedSample value = declare(
                 converter.group(2).replaceAll(".*/|\\.\\w+$", ""), table.build().source(line.entry()));
-        if (isPath || key instanceof FetchedSample.Target) {
+        if (isPath || isBase || key instanceof FetchedSample.Target) {
             value = new FetchedSample.Approximate(value, "A map does not see every spelling of a path.");
         }
         return absent != null
@@ -249,7 +252,11 @@ final class SampleMaps {
                 && test.patterns().contains(AclPattern.ANYTHING)) {
             return Optional.of(unlessEmpty(name, ValueTemplate.variable("header." + test.name()), then, otherwise));
         }
-        if (!subject.isSingleText() || subject == Subject.HOST || test.readsResponse()) {
+        if (!subject.isSingleText()
+                || subject == Subject.HOST
+                || test.readsResponse()
+                || (subject == Subject.PATH
+                        && test.patterns().stream().anyMatch(each -> each.text().contains("%")))) {
             return Optional.empty();
         }
         var table = new OutputTable(
@@ -267,22 +274,22 @@ final class SampleMaps {
         return add(name, new OutputTable(key).entry("", ifEmpty).otherwise(then));
     }
 
-    /** Returns the first or last of the values between a header's commas, or a default unless it matches. */
-    ValueTemplate item(String header, boolean isFirst, String regex, ValueTemplate otherwise) {
+    /** Returns one of the values between a header's commas, or a default unless it matches. */
+    ValueTemplate item(String header, int position, String regex, ValueTemplate otherwise) {
         return add(
                 header,
                 new OutputTable(ValueTemplate.variable("header." + header))
-                        .pattern(inList("(" + regex + ")", isFirst), ValueTemplate.variable("1"))
+                        .pattern(inList("(" + regex + ")", position), ValueTemplate.variable("1"))
                         .otherwise(otherwise));
     }
 
     /**
-     * Returns the address in the first or last value of a header, without a port, or a default if there is none.
+     * Returns the address in one value of a header, without a port, or a default if there is none.
      *
      * @param isStrict true for {@code hdr_ip}, which accepts only a port behind an IPv4 address, and brackets around
      *     an IPv6 address. The conversion of a text ignores whatever follows an IPv4 address.
      */
-    ValueTemplate address(String header, boolean isFirst, boolean isStrict, ValueTemplate otherwise) {
+    ValueTemplate address(String header, int position, boolean isStrict, ValueTemplate otherwise) {
         ValueTemplate dotted = ValueTemplate.variable("1");
         for (String group : List.of("2", "3", "4")) {
             dotted = dotted.plus(".").plus(ValueTemplate.variable(group));
@@ -292,13 +299,17 @@ final class SampleMaps {
         return add(
                 header,
                 new OutputTable(ValueTemplate.variable("header." + header))
-                        .pattern(inList(ipv4, isFirst), dotted)
-                        .pattern(inList(isStrict ? "\\[?" + IPV6 + "\\]?" : IPV6, isFirst), ValueTemplate.variable("1"))
+                        .pattern(inList(ipv4, position), dotted)
+                        .pattern(
+                                inList(isStrict ? "\\[?" + IPV6 + "\\]?" : IPV6, position), ValueTemplate.variable("1"))
                         .otherwise(otherwise));
     }
 
-    private static String inList(String regex, boolean isFirst) {
-        return isFirst ? " *" + regex + " *(?:,.*)?" : HeaderAddresses.lastValue(" *" + regex, ",", " *");
+    /** @param position of the value: 1 for the first, and -1 for the last */
+    private static String inList(String regex, int position) {
+        return position > 0
+                ? "[^,]*,".repeat(position - 1) + " *" + regex + " *(?:,.*)?"
+                : HeaderAddresses.lastValue(" *" + regex, ",", " *" + ",[^,]*".repeat(-position - 1));
     }
 
     /** Returns the name of the variable that a text starts with. */

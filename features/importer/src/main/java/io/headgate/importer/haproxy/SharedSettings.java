@@ -123,7 +123,10 @@ final class SharedSettings {
         }
         if (defaults.has("error-pages")
                 && route.map("respond").get("status") instanceof Long status
-                && (status >= 500 || status == LocalReplies.TOO_MANY_REQUESTS)
+                && (status >= 500
+                        || status == LocalReplies.TOO_MANY_REQUESTS
+                        || (status >= 300
+                                && String.valueOf(defaults.get("error-pages")).contains("from-endpoints")))
                 && !route.has("error-pages")) {
             route.put("error-pages", false);
         }

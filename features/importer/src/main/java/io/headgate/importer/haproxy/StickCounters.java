@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 record StickCounters(HaproxyFile file, RequestBranch branch, HaproxyDirective line) {
     /** Fetches such as {@code sc_http_req_rate}, {@code sc0_conn_cur} and {@code src_get_gpc0}. */
     static final Pattern FETCH = Pattern.compile(
-            "(?:sc([0-2]?)|src|table)_((?:http_req|http_err|http_fail|conn|sess)_rate|conn_cur|(?:get|inc)_gpc0)");
+            "(?:sc([0-2]?)|src|table)_((?:http_req|http_err|http_fail|conn|sess|gpc0)_rate|conn_cur|(?:get|inc)_gpc0)");
 
     /**
      * The requests that a limit allows for each connection of the source's. It covers a page with its resources, and is
@@ -197,6 +197,17 @@ record StickCounters(HaproxyFile file, RequestBranch branch, HaproxyDirective li
                 : SampleExpressions.unavailable(type + " of a table in which no rule tracks src");
     }
 
+    /** Evaluates a converter such as {@code table_http_req_rate}, for a key that a rule has tracked in that table. */
+    FetchedSample ofTrackedKey(FetchedSample key, String type, String table) {
+        String name = table.isEmpty() ? branch.sections().getFirst().name() : table;
+        return IntStream.range(0, COUNTERS)
+                        .mapToObj(number -> "track-sc" + number)
+                        .anyMatch(counter -> table(counter).equals(name)
+                                && branch.variable(counter).equals(Optional.of(key)))
+                ? counter(name, key, type, /* isTracked= */ true)
+                : SampleExpressions.unavailable(type + " of a key that no earlier rule tracks");
+    }
+
     private String table(String counter) {
         return branch.variable(counter + " table")
                 .flatMap(FetchedSample::template)
@@ -245,6 +256,14 @@ record StickCounters(HaproxyFile file, RequestBranch branch, HaproxyDirective li
             case "http_err_rate" -> limit.put("count", CLIENT_ERRORS);
             case "http_fail_rate" -> limit.put("count", SERVER_ERRORS);
             case "http_req_rate" -> {}
+            case "gpc0_rate" -> {
+                List<Integer> statuses = incrementingStatuses(table);
+                if (statuses.isEmpty()) {
+                    return new FetchedSample.Unavailable(
+                            "The importer translates gpc0_rate only if the status of a response alone increments it.");
+                }
+                limit.put("count", statuses);
+            }
             case "conn_cur" -> perConnection = OptionalInt.of(branch.bind().hasHttp2() ? REQUESTS_PER_CONNECTION : 1);
             default -> perConnection = OptionalInt.of(REQUESTS_PER_CONNECTION);
         }
@@ -252,8 +271,30 @@ record StickCounters(HaproxyFile file, RequestBranch branch, HaproxyDirective li
                 new TableLimits.Counter(table, type),
                 stored.group(1) == null ? null : source.time(stored.group(1)),
                 limit,
-                isTracked,
+                isTracked && !type.equals("gpc0_rate"),
                 perConnection);
+    }
+
+    /** Returns the statuses for which the only rule that increments {@code gpc0} does so, or none. */
+    private List<Integer> incrementingStatuses(String table) {
+        List<ProxyRule> rules = file.counterRules().stream()
+                .filter(rule -> rule.wordsRead().anyMatch(INCREMENT.asPredicate()))
+                .toList();
+        if (rules.size() != 1 || !rules.getFirst().isForResponse() || !mayApply(rules.getFirst())) {
+            return List.of();
+        }
+        ProxyRule rule = rules.getFirst();
+        if (!table(rule.action().word(0).replaceFirst("^sc-inc-gpc0\\((.)\\)$", "track-sc$1"))
+                .equals(table)) {
+            return List.of();
+        }
+        RequestBranch responded = branch.copy();
+        responded.decide("", OutputMap.of("pool", ""));
+        List<Integer> statuses = AclReader.read(file, responded, rule).statuses();
+        if (!statuses.isEmpty()) {
+            rule.line().entry().differs("The limit counts these statuses on all of its routes.");
+        }
+        return statuses;
     }
 
     /** Returns the condition under which {@code gpc0} is positive, if only rates of the same key increment it. */

@@ -14,6 +14,9 @@ import java.util.regex.Pattern;
  * request pass a restriction. Patterns are therefore split into tests of the path and of the query where possible.
  */
 record UrlComparison(AclComparison comparison, FetchedSample currentPath) {
+    static final Undecidable DOT_SEGMENTS =
+            new Undecidable("Headgate cannot test the whole URL if the path has dot segments.");
+
     /** Matches a target whose path Headgate may change before it forwards the request. */
     private static final AclPattern UNNORMALIZED =
             new AclPattern(Mode.REGEX, "^//|^[^?]*/(?:\\.|%2e){1,2}(?:[/?].*)?$", /* ignoreCase= */ true);
@@ -78,10 +81,10 @@ record UrlComparison(AclComparison comparison, FetchedSample currentPath) {
             return target(pattern);
         }
         AclCondition isUnnormalized = target(UNNORMALIZED);
-        var unknown = new Undecidable("Headgate cannot test the whole URL if the path has dot segments.");
+
         return AclCondition.anyOf(List.of(
                 AclCondition.allOf(List.of(target(pattern), isUnnormalized.negate())),
-                AclCondition.allOf(List.of(isUnnormalized, unknown))));
+                AclCondition.allOf(List.of(isUnnormalized, DOT_SEGMENTS))));
     }
 
     private static AclCondition query(AclPattern pattern) {

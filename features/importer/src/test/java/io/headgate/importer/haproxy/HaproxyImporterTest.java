@@ -97,7 +97,7 @@ final class HaproxyImporterTest {
                 "http-request deny if { env(NONE) -m bool }",
                 "http-request deny if { rand(100) lt 10 }",
                 "http-after-response set-status 403 if { res.hdr(x-private) -m found }",
-                "http-response deny if { status 500 }",
+                "http-response deny if { status 200 }",
                 "tcp-request connection reject if { src_conn_cur gt 10 }",
                 "use_backend %[lua.choose]",
                 "filter spoe config waf.conf",
@@ -193,8 +193,8 @@ final class HaproxyImporterTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            http-request deny if { url_reg a=.*b }                     | {uri}
-            http-request deny if { path_beg /my%20files }              | path: { starts-with: /my }
+            http-request redirect location / if { url_reg a=.*b }      | {uri}
+            http-request deny if { path_beg /my%2Bfiles }              | path: { starts-with: /my }
             monitor-uri /up; monitor fail if { nbsrv(app) lt 1 }       | path: { exact: /up }
             bind :81 interface eth1                                    | listeners: [app-81]
             bind :443 ssl crt a.pem; block if { ssl_fc_sni adm.test }  | listeners: [app-443]

@@ -43,7 +43,7 @@ final class SourceAddressesTest {
 
     private static String address(String header, boolean isStrict) {
         var output = new OutputConfig();
-        new SampleMaps(output).address("a", /* isFirst= */ false, isStrict, ValueTemplate.EMPTY);
+        new SampleMaps(output).address("a", /* position= */ -1, isStrict, ValueTemplate.EMPTY);
         for (Object entry : (List<?>)
                 Objects.requireNonNull(output.document().map("maps").map("a").get("patterns"))) {
             var pattern = (OutputMap) entry;

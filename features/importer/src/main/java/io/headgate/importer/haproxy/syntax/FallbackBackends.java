@@ -3,11 +3,13 @@ package io.headgate.importer.haproxy.syntax;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Restates {@code use_backend SPARE if { nbsrv(MAIN) eq 0 }} before {@code default_backend MAIN} within the main
+ * Restates two neighbouring choices of a backend that differ only in a test of {@code nbsrv(MAIN)} within the main
  * backend: the spare one's servers become its backups, or the spare one's page becomes its page for 503. Stateless.
  */
 public final class FallbackBackends {
@@ -15,44 +17,78 @@ public final class FallbackBackends {
     private static final Pattern SELECTS_SERVER =
             Pattern.compile("(server|balance|description|option httpchk|http-check)( .*)?");
 
+    /** A test that a backend has no server, which is the second group, or that it has one. */
+    private static final Pattern COUNT =
+            Pattern.compile("\\{ nbsrv\\(([^()]+)\\) (?:(lt 1|(?:le |eq )?0)|gt 0|ge 1) }");
+
+    private static final Pattern TERM = Pattern.compile("(?:! ?)?(?:\\{ .*? }|\\S+)");
+
     private FallbackBackends() {}
 
     /** Rewrites the sections of a file. Any other use of {@code nbsrv} stays as it is. */
     public static void merge(List<HaproxySection> sections) {
         for (HaproxySection frontend : sections) {
-            List<HaproxyDirective> rules = frontend.all("use_backend");
-            List<HaproxyDirective> defaults = frontend.all("default_backend");
-            if (rules.isEmpty() || defaults.isEmpty()) {
-                continue;
-            }
-            HaproxyDirective rule = rules.getLast();
-            String name = defaults.getLast().word(1);
-            Optional<HaproxyDirective> test = testOfFailure(frontend, rule, name);
-            if (test.isEmpty()
-                    || sections.stream().mapToLong(each -> uses(each, name)).sum() != 1) {
-                continue;
-            }
-            Optional<HaproxySection> main = backend(sections, name);
-            Optional<HaproxySection> spare = backend(sections, rule.word(1));
-            if (main.isPresent() && spare.isPresent() && !main.equals(spare) && merge(spare.get(), main.get(), rule)) {
-                frontend.remove(rule);
-                test.get().entry().differs("Headgate counts no servers. It falls back within the pool " + name + ".");
+            List<HaproxyDirective> rules = new ArrayList<>(frontend.all("use_backend"));
+            frontend.all("default_backend").reversed().stream().limit(1).forEach(rules::add);
+            for (int i = 0; i + 1 < rules.size(); i++) {
+                if (merge(sections, frontend, rules.get(i), rules.get(i + 1))) {
+                    i++;
+                }
             }
         }
     }
 
-    /** Returns the rule or its ACL, if the whole condition is that a backend has no server. */
-    private static Optional<HaproxyDirective> testOfFailure(
-            HaproxySection frontend, HaproxyDirective rule, String backend) {
-        String isDown = "nbsrv\\(" + Pattern.quote(backend) + "\\) (lt 1|((le|eq) )?0)";
-        if (text(rule, 2).matches("if \\{ " + isDown + " }")) {
-            return Optional.of(rule);
+    /** Merges two rules if the first has the condition of the second, and a test of the main backend. */
+    private static boolean merge(
+            List<HaproxySection> sections, HaproxySection frontend, HaproxyDirective rule, HaproxyDirective next) {
+        List<String> terms = terms(rule);
+        List<String> shared = terms(next);
+        if (!text(rule, 2).startsWith("if ")
+                || !text(next, 2).matches("|if .*")
+                || terms.size() != shared.size() + 1
+                || !terms.containsAll(shared)
+                || terms.stream().anyMatch(word -> word.matches("(?i)or|\\|\\|"))) {
+            return false;
         }
-        List<HaproxyDirective> acls =
-                text(rule, 2).matches("if \\S+") ? frontend.acls(rule.word(3)) : List.<HaproxyDirective>of();
-        return acls.stream()
-                .filter(acl -> acls.size() == 1 && text(acl, 2).matches(isDown))
-                .findFirst();
+        String term = terms.stream()
+                .filter(each -> !shared.contains(each))
+                .findFirst()
+                .orElse("");
+        String name = term.replaceFirst("^! ?", "");
+        List<HaproxyDirective> acls = frontend.acls(name);
+        Matcher count = COUNT.matcher(acls.size() == 1 ? "{ " + text(acls.getFirst(), 2) + " }" : name);
+        if (!count.matches()) {
+            return false;
+        }
+        boolean isDown = (count.group(2) != null) == term.equals(name);
+        String mainName = (isDown ? next : rule).word(1);
+        Optional<HaproxySection> main = backend(sections, mainName);
+        Optional<HaproxySection> spare = backend(sections, (isDown ? rule : next).word(1));
+        if (!count.group(1).equals(mainName)
+                || main.isEmpty()
+                || spare.isEmpty()
+                || main.equals(spare)
+                || sections.stream().mapToLong(each -> uses(each, mainName)).sum() != 1
+                || !merge(spare.get(), main.get(), rule)) {
+            return false;
+        }
+        if (isDown) {
+            frontend.remove(rule);
+        } else {
+            List<String> words = new ArrayList<>(List.of("use_backend", mainName));
+            words.addAll(next.wordsFrom(2));
+            frontend.replace(rule, new HaproxyDirective(words, rule.entry()));
+            next.entry().translated();
+        }
+        (acls.isEmpty() ? rule : acls.getFirst())
+                .entry()
+                .differs("Headgate counts no servers. It falls back within the pool " + mainName + ".");
+        return true;
+    }
+
+    /** Returns the names of the ACLs and the anonymous ones in the condition of a rule, with their negations. */
+    private static List<String> terms(HaproxyDirective rule) {
+        return TERM.matcher(text(rule, 3)).results().map(MatchResult::group).toList();
     }
 
     /** Returns the number of lines that may select a backend. */

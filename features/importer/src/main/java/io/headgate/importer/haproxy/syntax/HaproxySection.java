@@ -42,6 +42,12 @@ public final class HaproxySection {
         byFirstWord.getOrDefault(rule.word(0), new ArrayList<>()).remove(rule);
     }
 
+    /** Replaces a rule with another of the same keyword. */
+    void replace(HaproxyDirective rule, HaproxyDirective other) {
+        directives.set(directives.indexOf(rule), other);
+        byFirstWord.getOrDefault(rule.word(0), new ArrayList<>()).replaceAll(each -> each.equals(rule) ? other : each);
+    }
+
     public HaproxyDirective header() {
         return header;
     }
@@ -116,8 +122,8 @@ public final class HaproxySection {
         return use("timeout " + name)
                 .map(line -> line.time(line.word(2)))
                 .or(() -> Optional.ofNullable(LEGACY_TIMEOUTS.get(name))
-                        .flatMap(this::use)
-                        .map(line -> line.time(line.word(1))))
+                        .flatMap(legacy -> use(legacy).or(() -> use("timeout " + legacy)))
+                        .map(line -> line.time(line.word(line.is("timeout") ? 2 : 1))))
                 .filter(Duration::isPositive);
     }
 }
