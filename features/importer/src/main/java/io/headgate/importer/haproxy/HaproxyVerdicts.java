@@ -67,7 +67,8 @@ final class HaproxyVerdicts {
                             + "|socket-stats|use-small-buffers)",
                     "It only tunes HAProxy's own process."),
             unnecessary(
-                    "source (0\\.0\\.0\\.0|\\*)(:0)?$|(max(conn|sess)rate|rate-limit sessions) 0|ocsp-update.mode off|ocsp-update.disable",
+                    "source (0\\.0\\.0\\.0|\\*)(:0)?$|(max(conn|sess)rate|rate-limit sessions) 0"
+                            + "|ocsp-update.mode off|ocsp-update.disable",
                     "It states the default."),
             unnecessary(
                     "filter trace|debug\\..*|force-cfg-parser-pause|stats-file|max-checks-per-thread|shm-stats-file.*",
@@ -81,7 +82,7 @@ final class HaproxyVerdicts {
                     "Headgate responds with 502 if an endpoint's response is malformed. Fix the endpoint."),
             differs(
                     "h1-case-adjust(-file)?|option h1-case-adjust-.*",
-                    "Headgate keeps the case in which it receives a header's name, and writes those that it adds in lower case."),
+                    "Headgate keeps the case in which it receives a header's name, and adds its own in lower case."),
             unnecessary("cluster-secret|limited-quic", "Only a listener for QUIC uses it."),
             unnecessary("(option )?redispatch|retries", "Headgate retries a failed connection on another endpoint."),
             differs("stats socket", "There is no runtime API. Use headgate status, drain and apply."),

@@ -188,9 +188,7 @@ final class LegacyRules {
                         .or(() -> match(START_OF_NAME, line.word(1))
                                 .map(start -> List.of("del-header", start.group(1), "-m", "beg")))
                         .or(() -> match(UNANCHORED_HEADER, line.word(1)).map(header -> {
-                            line.entry()
-                                    .differs(
-                                            "Only the header of this name is removed, and no other line with the text.");
+                            line.entry().differs("Other lines with this text are not removed.");
                             return List.of("del-header", header.group(1));
                         }));
             case "reqrep", "reqirep" -> rewrite(line).or(() -> headerReplacement(line));

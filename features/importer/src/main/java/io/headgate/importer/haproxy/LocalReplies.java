@@ -371,7 +371,7 @@ final class LocalReplies {
                 .map(reply -> replacing(TOO_MANY_REQUESTS, reply));
     }
 
-    /** Returns the entry of {@code error-pages} for a rule that replaces the endpoints' responses with some statuses. */
+    /** Returns the entry of {@code error-pages} for a rule that replaces responses with these statuses. */
     Optional<OutputMap> replacement(RequestBranch branch, HaproxyDirective action, List<Integer> statuses) {
         // The page is the response to another request, which knows nothing of the endpoint's.
         if (action.words().stream().anyMatch(word -> word.matches("(?s).*%[\\[{a-zA-Z].*|lf-file"))
@@ -390,8 +390,8 @@ final class LocalReplies {
             reply = parse(branch, action, action.is("deny") ? 502 : 200);
         }
         action.entry()
-                .differs(
-                        "It also replaces Headgate's own errors with these statuses, and http-after-response does not edit the page.");
+                .differs("It also replaces Headgate's own errors with these statuses,"
+                        + " and http-after-response does not edit the page.");
         OutputMap entry = replacing(statuses.getFirst(), reply);
         if (entry.has("internal-redirect")) {
             // With "target", a request with a body would keep the endpoint's response.

@@ -92,7 +92,7 @@ final class HaproxyImporterTest {
                 "http-request replace-value Cookie admin=1 admin=0",
                 "http-request set-header X-A %[ssl_fc_cipher]; http-request deny if { hdr(x-a) guest }",
                 "http-request add-header X-A b if { req.body c }; http-request deny if { hdr(x-a) b }",
-                "http-request normalize-uri path-strip-dot; http-request deny if { path /a }",
+                "http-request normalize-uri path-merge-slashes; http-request deny if { path /a }",
                 "http-request set-method POST; http-request deny if METH_POST",
                 "http-request deny if { env(NONE) -m bool }",
                 "http-request deny if { rand(100) lt 10 }",

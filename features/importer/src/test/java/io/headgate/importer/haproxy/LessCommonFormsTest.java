@@ -140,7 +140,8 @@ final class LessCommonFormsTest {
                 "reqideny ^A:\\ b|^C:",
                 "stats uri /s; reqideny ^A:\\ b",
                 "monitor-uri /up; monitor fail if { nbsrv(b) lt 1 }",
-                "tcp-request connection reject if { src 10.0.0.1 }; tcp-request connection expect-proxy layer4 if LOCALHOST"
+                "tcp-request connection reject if { src 10.0.0.1 };"
+                        + " tcp-request connection expect-proxy layer4 if LOCALHOST"
             })
     void aRestrictionThatWouldBeWeakerIsDenied(String lines) throws IOException {
         assertThat(imported(lines).reported(Verdict.DENIED)).isNotEmpty();
