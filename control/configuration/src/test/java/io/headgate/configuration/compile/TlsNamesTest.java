@@ -12,9 +12,12 @@ import static io.headgate.configuration.compile.TlsTestbed.certificate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.headgate.configuration.model.ListenerConfig;
+import io.headgate.configuration.model.ListenerConfig.HttpsRedirect;
 import io.headgate.configuration.model.ListenerConfig.NamedCertificate;
 import io.headgate.configuration.model.ListenerConfig.ServerName;
 import io.headgate.configuration.model.ListenerConfig.TlsNames;
+import io.headgate.configuration.model.ListenerConfig.Transport;
 import io.headgate.testkit.Await;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -83,6 +86,35 @@ final class TlsNamesTest {
             assertThat(client.get("b.example")).isEqualTo("200 front");
             assertThat(client.get("x.a.example")).startsWith("421");
         }
+    }
+
+    @EnabledOnOs(OS.LINUX)
+    @Test
+    void plainHttpIsRedirectedOnAPortThatPassesNamesThrough() throws Exception {
+        InetSocketAddress back = freeAddress();
+        var names = new TlsNames(
+                List.of(named("*", "front")),
+                List.of(new ServerName(pattern("raw.example"), "back")),
+                /* isolated= */ false);
+        ListenerConfig.Http plain = https("front", front, names);
+        ListenerConfig.Http redirecting = plain.toBuilder()
+                .transport(((Transport.Tls) plain.transport()).withRedirect(new HttpsRedirect(301, 8443)))
+                .build();
+        bed.serve(
+                List.of(
+                        redirecting,
+                        https(
+                                "back",
+                                back,
+                                new TlsNames(List.of(named("*", "back")), List.of(), /* isolated= */ false))),
+                List.of(host("*", "front", respond("front"))),
+                List.of(pool("back", endpoint(back.getPort()))));
+
+        assertThat(ModelTestbed.exchange(redirecting, "GET /a?b", "", ""))
+                .startsWith("HTTP/1.1 301")
+                .contains("https://a.example:8443/a?b");
+        assertThat(subject("raw.example")).isEqualTo("CN=back");
+        assertThat(subject("www.example")).isEqualTo("CN=front");
     }
 
     @EnabledOnOs(OS.LINUX)

@@ -258,6 +258,20 @@ final class BufferingTest {
     }
 
     @Test
+    void aStalledBodyGetsTheListenersErrorPage() throws Exception {
+        serve(
+                responding(ok("done")),
+                route -> route.listenerTimeouts(Duration.ofHours(1), Duration.ofHours(1), Duration.ofMillis(50))
+                        .listenerErrorPage(408, "too slow"));
+        try (var client = proxy.connect()) {
+            var response = client.send(put(MIB) + "part").read();
+
+            assertThat(response.status()).isEqualTo(408);
+            assertThat(response.body()).isEqualTo("too slow");
+        }
+    }
+
+    @Test
     void aTrickleDoesNotKeepAFile() throws Exception {
         Duration timeout = Duration.ofMillis(300);
         serve(

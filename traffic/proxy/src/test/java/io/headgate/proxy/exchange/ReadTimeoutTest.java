@@ -20,7 +20,10 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -85,6 +88,8 @@ final class ReadTimeoutTest {
             case FASTCGI -> "\1\6\0\1\0" + (char) output.length() + "\0\0" + output;
             case HTTP1, HTTP2, UWSGI -> "HTTP/1.1 200 OK\r\n\r\nhalf";
         };
+        BlockingQueue<byte[]> log = new LinkedBlockingQueue<>();
+        proxy.proxy().logTo(log::add);
         try (var endpoint = new ScriptedEndpoint((self, wire) -> {
                     wire.read(1);
                     wire.send(response).readRest();
@@ -98,6 +103,10 @@ final class ReadTimeoutTest {
             assertThat(client.readRest()).isEqualTo(HALF);
             assertThat(endpoint.awaitRequest().body()).isEqualTo("closed");
             assertThat(readTimeouts()).isEqualTo(1);
+            proxy.proxy().logBy(null); // flushes
+            assertThat(log.poll(20, TimeUnit.SECONDS))
+                    .asString(ISO_8859_1)
+                    .contains("\"status\":200", "\"reason\":\"read-timeout\"");
         }
     }
 

@@ -28,6 +28,7 @@ import io.headgate.proxy.upstream.Pool;
 import io.headgate.proxy.upstream.UpstreamTls;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,6 +75,7 @@ public final class SnapshotBuilder {
     private CidrSet trusted = CidrSet.NONE;
     private boolean proxyProtocol;
     private boolean dropsUnderscores;
+    private Map<Integer, RouteAction.Respond> errorPages = Map.of();
     private RouteAction.@Nullable Redirect redirect;
     private final List<Special> specials = new ArrayList<>();
 
@@ -297,8 +299,14 @@ public final class SnapshotBuilder {
                 /* passthrough= */ null,
                 dropsUnderscores,
                 ForwardingTrust.DEFAULT,
-                /* errorPages= */ Map.of());
+                errorPages);
         return new ProxySnapshot(/* revision= */ 1, List.of(listener), List.of(pool));
+    }
+
+    public SnapshotBuilder listenerErrorPage(int status, String body) {
+        errorPages =
+                Map.of(status, new RouteAction.Respond(status, "text/html", body.getBytes(StandardCharsets.UTF_8)));
+        return this;
     }
 
     public SnapshotBuilder dropUnderscores() {
