@@ -128,7 +128,7 @@ final class FrontendTranslator {
         RequestBranch start = start(bound);
         List<PlannedRoute> routes =
                 bound.isHttp() ? http(start, listener) : new TcpFrontend(file, actions, start).addTo(listener);
-        connections(bound.frontend(), address, routes, listener);
+        connections(bound.frontend(), address, listener);
         int port = file.files().unsetVariables().isStandIn(address.port()) ? 0 : address.port();
         String name = output.addListener(bound.frontend().name() + (port == 0 ? "" : "-" + port), listener);
         covered.forEach(other -> share(routesWithin(bound, other), name, port, other.address()));
@@ -289,8 +289,7 @@ final class FrontendTranslator {
                 .ifPresent(time -> listener.map("timeouts").put(key, Units.timeout(time)));
     }
 
-    private void connections(
-            HaproxySection frontend, BindAddress address, List<PlannedRoute> routes, OutputMap listener) {
+    private void connections(HaproxySection frontend, BindAddress address, OutputMap listener) {
         KeywordOptions options = address.options();
         options.get("maxconn")
                 .or(() -> frontend.use("maxconn")
@@ -310,27 +309,14 @@ final class FrontendTranslator {
             });
         }
         if (options.has("accept-proxy")) {
-            listener.put("proxy-protocol", true)
-                    .put(
-                            "trusted-proxies",
-                            trustedProxies(
-                                    address,
-                                    listener.has("access")
-                                            || routes.stream().anyMatch(route -> route.testsClient(file.maps()))));
+            listener.put("proxy-protocol", true).put("trusted-proxies", trustedProxies(address));
         }
     }
 
-    /**
-     * HAProxy accepts a PROXY header from any peer. Headgate needs a list, and also believes the X-Forwarded-For of
-     * clients on it, so a guess would let them pass conditions on the client's address.
-     */
-    private static List<String> trustedProxies(BindAddress address, boolean testsClient) {
+    /** HAProxy accepts a PROXY header from any peer, but Headgate needs a list. */
+    private static List<String> trustedProxies(BindAddress address) {
         if (address.isLocal()) {
             return address.port() == 0 ? List.of("0.0.0.0/32") : THIS_MACHINE;
-        }
-        if (testsClient) {
-            address.line().entry().denied("Add the addresses of the proxies in front to trusted-proxies.");
-            return THIS_MACHINE;
         }
         address.line()
                 .entry()

@@ -20,11 +20,4 @@ record PlannedRoute(String name, List<AclCondition> guard, OutputMap settings, L
     boolean isCoveredBy(PlannedRoute next) {
         return settings.equals(next.settings) && headers.equals(next.headers) && guard.containsAll(next.guard);
     }
-
-    /** Returns whether the client's address decides on the route, its edits or its limits. */
-    boolean testsClient(SampleMaps maps) {
-        String written = AclMatchWriter.match(maps.compact(guard)) + " "
-                + headers.stream().map(HeaderEditWriter.Step::match).toList();
-        return settings.has("limits") || written.contains("client: [") || maps.readsClient(written);
-    }
 }

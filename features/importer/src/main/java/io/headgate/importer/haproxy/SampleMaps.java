@@ -61,7 +61,7 @@ final class SampleMaps {
     private record Replacement(String name, ValueTemplate text, String regex, ValueTemplate with) {}
 
     private final OutputConfig output;
-    private final Set<String> mapsOfClients = new HashSet<>();
+
     private final Map<String, Replacement> replacements = new HashMap<>();
     private final Map<Use, FetchedSample> lookups = new HashMap<>();
     private final Map<ValueTest, AclCondition> lists = new HashMap<>();
@@ -333,11 +333,6 @@ final class SampleMaps {
 
     private FetchedSample declare(String name, OutputMap table) {
         String variable = output.addMap(name, table).toString();
-        String inputs = table.get("key") + " " + table.get("default") + " " + table.get("patterns") + " "
-                + (table.get("entries") instanceof OutputMap entries ? entries.get("") : "");
-        if (inputs.contains("${client}") || readsClient(inputs)) {
-            mapsOfClients.add(variable);
-        }
         return FetchedSample.part(Subject.VARIABLE, variable.substring(2, variable.length() - 1));
     }
 
@@ -356,11 +351,6 @@ final class SampleMaps {
                 maps.remove(map.getKey());
             }
         }
-    }
-
-    /** Returns whether a part of the output uses a map of the client's address. */
-    boolean readsClient(String written) {
-        return mapsOfClients.stream().anyMatch(written::contains);
     }
 
     /** Returns conditions in which the long lists of hosts and clients are lookups. */

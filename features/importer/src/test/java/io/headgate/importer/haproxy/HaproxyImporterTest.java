@@ -249,11 +249,11 @@ final class HaproxyImporterTest {
     }
 
     @Test
-    void proxyHeadersAreNotTrustedOnAGuessIfRulesTestTheClient() throws IOException {
+    void proxyHeadersAreAcceptedFromPrivateNetworks() throws IOException {
         ImportedProxy imported = listen("bind :81 accept-proxy; http-request deny unless { src 10.0.0.1 }");
 
-        assertThat(imported.reported(Verdict.DENIED)).containsExactly("bind :81 accept-proxy");
-        assertThat(imported.output()).contains("trusted-proxies: [\"127.0.0.0/8\", \"::1/128\"]");
+        assertThat(imported.reported(Verdict.DIFFERS)).contains("bind :81 accept-proxy");
+        assertThat(imported.output()).contains("\"::1/128\", \"10.0.0.0/8\"");
     }
 
     @ParameterizedTest

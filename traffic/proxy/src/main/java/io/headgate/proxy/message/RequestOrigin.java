@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The client is the rightmost address that is not a trusted proxy; elements further left are untrusted input. If all
  * addresses are trusted, the client is the leftmost. An element that is not an address ends the search, and the proxy
- * that wrote it counts as the client. The scheme and host come from the hop at which the search ended. {@link Malformed}
- * has the alternatives for {@code X-Forwarded-For}.
+ * that wrote it counts as the client. The scheme and host come from the hop at which the search ended.
+ * {@link Malformed} has the alternatives for {@code X-Forwarded-For}.
  */
 public final class RequestOrigin implements MatchContext {
     /** Longer than any real proxy chain. Bounds the cost of a request that lists only trusted addresses. */
@@ -289,7 +289,7 @@ public final class RequestOrigin implements MatchContext {
         return scheme(peerSecure);
     }
 
-    /** Returns whether a proxy's headers stand for the URL that the client used, so that the listener's port does not. */
+    /** Returns whether a proxy's headers describe the client's URL, so that the listener's port says nothing. */
     public boolean isUrlForwarded() {
         return headerStyle == HeaderStyle.FORWARDED
                 || (headerStyle == HeaderStyle.X_FORWARDED && (usesProto || usesHost));
