@@ -3,7 +3,9 @@ package io.headgate.node.warmup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.headgate.process.ThreadPriorities;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.stats.ProxyStats;
 import io.headgate.proxy.stats.RouteStats;
@@ -136,13 +138,17 @@ final class WarmUpTest {
     /** A thread that outlived the warm-up would keep its low priority. */
     @Test
     void anInterruptedWarmUpLeavesNoThreadBehind() throws Exception {
+        assumeTrue(nice(stat(Path.of("/proc/self"))) < ThreadPriorities.NICE, "all threads have low priority");
         var warmUp = new WarmUp(EnumSet.allOf(WarmUpFeature.class), IoTransport.EPOLL, WarmUp.Pace.GENTLE);
         var run = new FutureTask<>(() -> warmUp.run(NO_LIMIT));
         Thread caller = Thread.ofPlatform().start(run);
-        Await.until("two rounds of each protocol", () -> warmUp.requests() >= 12L * WarmUpTraffic.ROUND);
-        assertThat(lowPriorityThreads()).contains("warm-up", "warm-up-stub");
-
-        caller.interrupt();
+        try {
+            Await.until("two rounds of each protocol", () -> warmUp.requests() >= 12L * WarmUpTraffic.ROUND);
+            assertThat(lowPriorityThreads()).contains("warm-up", "warm-up-stub");
+        } finally {
+            // It has no time limit, and its event loops would disturb later tests.
+            caller.interrupt();
+        }
 
         assertThatThrownBy(run::get).hasCauseInstanceOf(InterruptedException.class);
         Await.until(
