@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +70,22 @@ final class CgiPass {
         NginxDirective cause = Objects.requireNonNullElse(named, pass);
         ValueTemplate file =
                 named == null ? root.fileName(NginxVariables.SCRIPT_NAME) : request.expand(named, named.arg(1));
-        DocumentRoot.RootedPath script = split(root, file, cause);
+        Optional<DocumentRoot.RootedPath> located = split(root, file);
+        // The name has no directory in a chroot, or for php-fpm's status page. The endpoint gets it as it is.
+        DocumentRoot.RootedPath script = located.orElseGet(() -> {
+            PathCaptures.requireKnown(cause, withScriptParts(file));
+            if (named == null) {
+                throw new UntranslatableException(pass, "Start the root with a fixed directory.");
+            }
+            parameters.put("SCRIPT_FILENAME", named);
+            if (!file.isLiteral() && scope.find("fastcgi_index").isPresent() && !mentionsPhp() && !isStatusPage(file)) {
+                named.entry().differs("Headgate does not append fastcgi_index to it.");
+            }
+            return root.split(
+                    file.isLiteral()
+                            ? root.directory().plus(file.text().replaceFirst("^/*", "/"))
+                            : root.fileName(NginxVariables.SCRIPT_NAME));
+        });
         cgi.put("root", script.root());
         resolveRoot(named == null ? parameters.get("DOCUMENT_ROOT") : named);
         Map<String, ValueTemplate> standard =
@@ -98,7 +114,16 @@ final class CgiPass {
                         "index",
                         RouteValues.require(
                                 index, CgiFilterType.INDEX, index.arg(0).replaceFirst("^/", "")))));
-        ifMissing(mentionsPhp() || (named != null && !isStatusPage(script.path())), isLocal);
+        if (located.isPresent()) {
+            ifMissing(mentionsPhp() || (named != null && !isStatusPage(script.path())), isLocal);
+        } else {
+            boolean isChecked = mentionsPhp() && !file.isLiteral() && DocumentRoot.isSet(scope);
+            if (isChecked) {
+                cause.entry().differs("Headgate requires the script to exist in " + script.root() + ".");
+            }
+            cgi.put("if-missing", 404);
+            ifMissing(isChecked, isLocal);
+        }
         addVariables(standard);
         addRequestVariables(standard.get("SCRIPT_NAME"));
         return cgi;
@@ -152,8 +177,8 @@ final class CgiPass {
         }
     }
 
-    /** Splits the script's file name at the document root, or else at its last fixed directory. */
-    private static DocumentRoot.RootedPath split(DocumentRoot root, ValueTemplate file, NginxDirective cause) {
+    /** Splits the script's file name at the document root, or else at its last fixed directory, if it has one. */
+    private static Optional<DocumentRoot.RootedPath> split(DocumentRoot root, ValueTemplate file) {
         String fixed = file.text();
         String directory = root.directory().text();
         boolean isBelowRoot = fixed.equals(directory) || fixed.startsWith(directory.replaceFirst("/*$", "/"));
@@ -161,17 +186,17 @@ final class CgiPass {
                 file.parts().subList(fixed.isEmpty() ? 0 : 1, file.parts().size()));
         boolean startsWithSlash = tail.equals(NginxVariables.SCRIPT_NAME) || tail.equals(SymbolicRequest.PATH);
         if (startsWithSlash && fixed.matches("/.*[^/].*")) {
-            return new DocumentRoot.RootedPath(fixed.replaceFirst("/+$", ""), tail);
+            return Optional.of(new DocumentRoot.RootedPath(fixed.replaceFirst("/+$", ""), tail));
         } else if (isBelowRoot) {
-            return root.split(file);
+            return Optional.of(root.split(file));
         }
         int slash = fixed.lastIndexOf('/');
         if (slash <= 0 || !fixed.startsWith("/")) {
-            throw new UntranslatableException(cause, "Start the name of the script with a fixed directory.");
+            return Optional.empty();
         }
-        return new DocumentRoot.RootedPath(
+        return Optional.of(new DocumentRoot.RootedPath(
                 fixed.substring(0, slash),
-                ValueTemplate.literal(fixed.substring(slash)).plus(tail));
+                ValueTemplate.literal(fixed.substring(slash)).plus(tail)));
     }
 
     /**

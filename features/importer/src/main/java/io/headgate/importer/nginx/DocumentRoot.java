@@ -100,7 +100,11 @@ final class DocumentRoot {
         String fixed = directory.text();
         boolean isDirectory =
                 directory.isLiteral() && (aliased == null || fixed.endsWith("/") || namesDirectory(fixed));
-        String root = isDirectory ? fixed.replaceFirst("/+$", "") : parent(fixed);
+        boolean leavesRoot =
+                fileNames.size() == 1 && fileNames.getFirst().text().indexOf("/../", fixed.length() - 1) > 0;
+        String root = leavesRoot
+                ? parent(fileNames.getFirst().text())
+                : isDirectory ? fixed.replaceFirst("/+$", "") : parent(fixed);
         if (!root.isEmpty()) {
             return fileNames.stream().map(name -> below(root, name)).toList();
         }

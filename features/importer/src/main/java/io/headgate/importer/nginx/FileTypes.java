@@ -172,7 +172,7 @@ final class FileTypes {
     String ofBody(NginxDirective response) {
         KnownText path = request.known(request.uri);
         boolean hasOwnType =
-                scope.all("add_header").stream().anyMatch(it -> it.arg(0).equalsIgnoreCase("content-type"));
+                scope.addedHeaders().stream().anyMatch(it -> it.arg(0).equalsIgnoreCase("content-type"));
         if (!configured.isEmpty() && !path.isComplete() && !hasOwnType) {
             response.entry().differs("The type of the body is fixed. In nginx it follows the extension of the path.");
         }

@@ -9,6 +9,7 @@ import io.headgate.importer.match.RequestCondition.MethodIn;
 import io.headgate.importer.match.RequestCondition.PathIs;
 import io.headgate.importer.match.SearchRegex;
 import io.headgate.importer.match.Truth;
+import io.headgate.importer.nginx.syntax.LongExpressions;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxValues;
 import io.headgate.importer.output.ValueTemplate;
@@ -92,10 +93,19 @@ final class IfConditions {
         String operator = words.get(1);
         boolean isMet = switch (operator) {
             case "=", "!=" -> isEqual(subject, request.expand(directive, words.get(2)));
-            case "~", "!~", "~*", "!~*" -> matches(subject, words.get(2), operator.endsWith("*"));
+            case "~", "!~", "~*", "!~*" -> matchesAnyPart(subject, words.get(2), operator.endsWith("*"));
             default -> throw directive.invalid(operator + " (expected: =, !=, ~, !~, ~* or !~*)");
         };
         return isMet != operator.startsWith("!");
+    }
+
+    private boolean matchesAnyPart(ValueTemplate subject, String source, boolean ignoreCase) {
+        boolean needsGroups = directive.children().stream()
+                .flatMap(child -> child.args().stream())
+                .flatMap(NginxVariables::names)
+                .anyMatch(LookupTable::isGroup);
+        return (needsGroups ? List.of(source) : LongExpressions.parts(source))
+                .stream().anyMatch(part -> matches(subject, part, ignoreCase));
     }
 
     private boolean isTrue(ValueTemplate subject) {

@@ -1,13 +1,16 @@
 package io.headgate.importer.nginx;
 
+import io.headgate.configuration.yaml.TextRule;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.output.OutputMap;
+import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.tls.CipherSettings;
 import io.headgate.importer.tls.ClientAuthSettings;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -86,14 +89,44 @@ record ListenerTls(NginxTranslation translation, NginxScope first, List<NginxSco
             if (chain.arg(0).equals("$acme_certificate")) {
                 continue;
             }
-            if ((chain.arg(0) + key.arg(0)).contains("$") || key.arg(0).matches("(engine|data|store):.*")) {
+            boolean hasVariables = (chain.arg(0) + key.arg(0)).contains("$");
+            List<String> names = hasVariables ? NginxHosts.names(server).toList() : List.of("");
+            List<OutputMap> files = names.stream()
+                    .flatMap(name -> fileName(chain, name, names.getFirst())
+                            .flatMap(cert -> fileName(key, name, names.getFirst())
+                                    .map(its -> OutputMap.of("cert", cert).put("key", its)))
+                            .stream())
+                    .toList();
+            if (files.isEmpty() || files.size() < names.size()) {
                 chain.entry().unsupported("List the files of each certificate in the listener's certificates.");
                 key.entry().unsupported("List the files of each certificate in the listener's certificates.");
-            } else {
-                certificates.add(
-                        OutputMap.of("cert", translation.file(chain.arg(0))).put("key", translation.file(key.arg(0))));
+            } else if (hasVariables) {
+                chain.entry().differs("The listener has the files for the server's names, and all of them must exist.");
             }
+            certificates.addAll(files);
         }
         return certificates;
+    }
+
+    /** Returns the file that nginx reads if a client asks for a name. */
+    private Optional<String> fileName(NginxDirective directive, String name, String firstName) {
+        ValueTemplate file =
+                NginxVariables.outside(translation, directive, directive.arg(0), variable -> switch (variable) {
+                    case "ssl_server_name" -> plainName(name);
+                    case "server_name", "host" -> plainName(firstName);
+                    default -> Optional.empty();
+                });
+        return Optional.of(file)
+                .filter(ValueTemplate::isLiteral)
+                .map(ValueTemplate::text)
+                .filter(text -> !text.matches("(?s)|(engine|data|store):.*"))
+                .map(translation::file);
+    }
+
+    private static Optional<ValueTemplate> plainName(String name) {
+        return Optional.of(
+                !name.equals("_") && TextRule.HOST.accepts(name)
+                        ? ValueTemplate.literal(name.toLowerCase(Locale.ROOT))
+                        : PathCaptures.unknown("a pattern as the name"));
     }
 }

@@ -7,8 +7,10 @@ import io.headgate.importer.match.RequestCondition;
 import io.headgate.importer.match.RequestCondition.MethodIn;
 import io.headgate.importer.nginx.LocationOrder.Candidate;
 import io.headgate.importer.nginx.LocationOrder.Selector;
+import io.headgate.importer.nginx.module.EchoBody;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
+import io.headgate.importer.output.AcceptedValues;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.proxy.template.Template;
@@ -27,8 +29,8 @@ final class LocationTranslator {
     private static final List<String> PASSES = List.of("proxy_pass", "grpc_pass", "fastcgi_pass", "uwsgi_pass");
 
     /** Directives that generate the response in a way that Headgate cannot. */
-    private static final Pattern OTHER_HANDLERS =
-            Pattern.compile("scgi_pass|memcached_pass|content_by_lua.*|js_content|perl|.*_status_display");
+    private static final Pattern OTHER_HANDLERS = Pattern.compile(
+            "scgi_pass|memcached_pass|content_by_lua.*|js_content|perl|echo_(?!flush).*|api|upstream_conf|hls|f4f");
 
     /** A URL whose host, or the first label of it, is missing because a variable is empty. */
     private static final Pattern WITHOUT_HOST = Pattern.compile(
@@ -65,7 +67,7 @@ final class LocationTranslator {
         var route = new OutputMap();
         request.scope.use("internal").ifPresent(internal -> {
             route.put("internal", true);
-            if (!request.scope.all("add_header").isEmpty()
+            if (!request.scope.addedHeaders().isEmpty()
                     || !request.scope.all("error_page").isEmpty()) {
                 internal.entry().differs("A client that requests the path gets a 404 without headers or error pages.");
             }
@@ -255,14 +257,7 @@ final class LocationTranslator {
             return filters.addTo(OutputMap.of("redirect", redirect(directive, status, result.text())));
         }
         OutputMap route = respond(status);
-        ValueTemplate body;
-        try {
-            body = request.bind(directive, result.text())
-                    .replace(name -> name.equals("path") ? Lookups.DECODED_PATH : ValueTemplate.variable(name));
-        } catch (UntranslatableException e) {
-            directive.entry().unsupported(e.advice() + " The variables of the body are left out.");
-            body = result.text().replace(_ -> ValueTemplate.EMPTY);
-        }
+        ValueTemplate body = body(directive, result.text());
         boolean hasType =
                 !result.text().equals(ValueTemplate.EMPTY) || (status < 400 && !RewriteScript.isRedirect(status));
         if (!body.equals(ValueTemplate.EMPTY) && status != 204 && status != 304) {
@@ -288,19 +283,19 @@ final class LocationTranslator {
     private static boolean isNotForHttp(ValueTemplate location) {
         return location.toString().matches("[!-~]*")
                 && (location.text().matches("(?i)(?!https?:)[a-z][a-z0-9+.-]*:.*")
-                        || location.toString().matches("[\\w.?][\\w.-]*([/?#].*|\\$\\{(uri|path)}.*)?"));
+                        || location.toString().matches("([\\w.?][\\w.-]*|\\$\\{host})([/?#].*|\\$\\{(uri|path)}.*)?"));
     }
 
     /** Whether {@code redirect} rejects a URL, although no client chooses its host. */
     private static boolean needsPlainHeader(ValueTemplate location) {
-        return location.toString().matches("(https?|\\$\\{scheme})://\\$\\{local-address}[!-~]*")
+        return location.toString().matches("(https?|\\$\\{scheme})://\\$\\{(local-address|hostname)}[!-~]*")
                 || (location.toString().matches("https?://[\\w.:-]+/[!-~]*") && HeaderText.needsPlainHeader(location));
     }
 
     /** Whether {@code redirect} rejects the spelling of a URL with a fixed host, or of a path with a fixed start. */
     private static boolean isMalformed(ValueTemplate location) {
         return location.toString().matches("(https?://[\\w.:-]+/|/[\\w.%-])[ -~]*")
-                && !RouteValues.accepts(Template.Kind.LOCATION, location);
+                && !AcceptedValues.accepts(Template.Kind.LOCATION, location);
     }
 
     static OutputMap respond(int status) {
@@ -340,14 +335,14 @@ final class LocationTranslator {
             RequestTarget parts = RequestTarget.of(location);
             if (SymbolicRequest.QUERY.equals(parts.query())
                     && location.uses("?query")
-                    && RouteValues.accepts(Template.Kind.PATH, parts.path())) {
+                    && AcceptedValues.accepts(Template.Kind.PATH, parts.path())) {
                 return redirect.put("path", parts.path());
             }
             ValueTemplate absolute = ValueTemplate.variable("scheme")
                     .plus("://")
                     .plus(ValueTemplate.variable("authority"))
                     .plus(location);
-            location = RouteValues.accepts(Template.Kind.LOCATION, absolute) ? absolute : location;
+            location = AcceptedValues.accepts(Template.Kind.LOCATION, absolute) ? absolute : location;
         } else if (!isPath && !location.toString().matches("(?s)(https?|\\$\\{scheme})://.+|\\$\\{map\\..*")) {
             throw new UntranslatableException(directive, "Redirect to a path or to an http or https URL.");
         }
@@ -360,15 +355,26 @@ final class LocationTranslator {
         if (NginxAccess.denyAll().equals(restrictions.get("access")) && request.ifMissing == null) {
             return new ResponseFilters(request).addTo(respond(403));
         }
+        if (restrictions.has("respond")) {
+            return new ResponseFilters(request).addTo(restrictions);
+        }
         NginxScope location = request.location();
-        location.first(OTHER_HANDLERS).ifPresent(handler -> {
-            throw new UntranslatableException(handler, "Headgate cannot generate this response. Use an endpoint.");
-        });
+        location.first(OTHER_HANDLERS)
+                .or(() -> request.scope.first(OTHER_HANDLERS))
+                .ifPresent(handler -> {
+                    throw new UntranslatableException(
+                            handler, "Headgate cannot generate this response. Use an endpoint.");
+                });
         Optional<NginxDirective> pass = pass(request.scope).or(() -> pass(location));
         OutputMap route;
         if (!location.own("stub_status").isEmpty()) {
             location.use("stub_status");
             route = OutputMap.of("stats", "nginx");
+        } else if (!location.own("vhost_traffic_status_display", "check_status").isEmpty()) {
+            route = statusPage(
+                    location.own("vhost_traffic_status_display", "check_status").getFirst());
+        } else if (!location.own("echo").isEmpty() || !request.scope.own("echo").isEmpty()) {
+            route = echo(request.scope.all("echo"), pass.isPresent());
         } else if (!location.own("empty_gif").isEmpty()) {
             route = emptyImage(location.own("empty_gif").getFirst());
         } else {
@@ -376,6 +382,48 @@ final class LocationTranslator {
         }
         server.translation.limits.addTo(route.putAll(restrictions), request);
         return new ResponseFilters(request).addTo(route);
+    }
+
+    private OutputMap statusPage(NginxDirective display) {
+        boolean isCheck = display.name().equals("check_status");
+        String format = isCheck
+                ? (display.args().isEmpty() ? "html" : display.arg(0))
+                : request.scope.value("vhost_traffic_status_display_format", "json");
+        if (!isCheck
+                && request.uri.equals(SymbolicRequest.PATH)
+                && !format.equals("prometheus")
+                && request.search(
+                        display, server.translation.regex(display, "/format/prometheus$", false), request.uri)) {
+            format = "prometheus";
+        }
+        if (!format.matches("html|prometheus")) {
+            throw new UntranslatableException(
+                    display, "Use stats: html or prometheus, or the status of the admin listener.");
+        }
+        display.entry().differs("The page and the names of the metrics are Headgate's own, and there is no JSON.");
+        return OutputMap.of("stats", format);
+    }
+
+    private OutputMap echo(List<NginxDirective> echoes, boolean hasPass) {
+        NginxDirective first = echoes.getFirst();
+        if (hasPass || !request.scope.own("try_files").isEmpty()) {
+            throw new UntranslatableException(first, "Give the location one way to respond.");
+        }
+        OutputMap route = respond(200);
+        route.map("respond")
+                .put("body", body(first, request.expand(first, EchoBody.of(echoes))))
+                .put("content-type", new StaticContent(request).contentType(first));
+        return route;
+    }
+
+    private ValueTemplate body(NginxDirective directive, ValueTemplate text) {
+        try {
+            return request.bind(directive, text)
+                    .replace(name -> name.equals("path") ? Lookups.DECODED_PATH : ValueTemplate.variable(name));
+        } catch (UntranslatableException e) {
+            directive.entry().unsupported(e.advice() + " The variables of the body are left out.");
+            return text.replace(_ -> ValueTemplate.EMPTY);
+        }
     }
 
     /** A fixed body is text, which a GIF with transparency cannot be. */
@@ -448,6 +496,11 @@ final class LocationTranslator {
         redirected.trail.add(missing.test());
         var translator = new LocationTranslator(redirected);
         return adopt("missing", redirected, translator.guarded(() -> translator.after(missing.outcome())));
+    }
+
+    /** Returns the target that closes the connection, for {@code =444}. */
+    Object dropTarget() {
+        return adopt("drop", redirected(request), OutputMap.of("drop", true));
     }
 
     /** Returns the target for a redirect of the client, which {@code error_page} may ask for. */

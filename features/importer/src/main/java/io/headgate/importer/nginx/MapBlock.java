@@ -7,6 +7,7 @@ import io.headgate.importer.match.Truth;
 import io.headgate.importer.nginx.LookupTable.Row;
 import io.headgate.importer.nginx.LookupTable.TableFile;
 import io.headgate.importer.nginx.syntax.IncludedRows;
+import io.headgate.importer.nginx.syntax.LongExpressions;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxValues;
 import io.headgate.importer.output.OutputTable.Match;
@@ -67,6 +68,12 @@ record MapBlock(String key, LookupTable table, Set<String> variables) {
                 throw map.invalid("too many arguments in the row " + source + ". Is a semicolon missing?");
             }
             boolean ignoresCase = source.startsWith("~*");
+            if (source.startsWith("~") && !row.arg(0).contains("$")) {
+                LongExpressions.parts(source.substring(ignoresCase ? 2 : 1))
+                        .forEach(part -> rows.add(
+                                Row.of(translation.regex(map, part, ignoresCase), ValueTemplate.literal(row.arg(0)))));
+                continue;
+            }
             SearchRegex regex = source.startsWith("~")
                     ? translation.regex(map, source.substring(ignoresCase ? 2 : 1), ignoresCase)
                     : null;

@@ -7,6 +7,7 @@ import io.headgate.importer.nginx.LookupTable.Row;
 import io.headgate.importer.nginx.Lookups.Kind;
 import io.headgate.importer.nginx.Lookups.Lookup;
 import io.headgate.importer.nginx.catalog.DirectiveCatalog;
+import io.headgate.importer.nginx.module.HeadersMore;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.nginx.syntax.NginxValues;
@@ -73,9 +74,46 @@ final class NginxAccess {
             unknownIn(scope.block()).ifPresent(denial -> request.denial = denial);
         }
         NginxClientAuth.denial(request).ifPresent(denial -> request.denial = denial);
+        for (HeadersMore more : HeadersMore.ofRequest(request.scope)) {
+            if (!more.lines().stream().allMatch(line -> affectsOnlyEndpoint(request, more, line))) {
+                deny(
+                        request,
+                        more.directive(),
+                        "Headgate changes request headers only for the endpoint. Use the route's headers.request.");
+            }
+        }
     }
 
-    /** Applies nginx's access phase, and returns the route's keys {@code access} and {@code auth}, if it needs them. */
+    /** nginx changes the request itself, so later conditions, authentication and locations see the new header. */
+    private static boolean affectsOnlyEndpoint(SymbolicRequest request, HeadersMore more, HeadersMore.Line line) {
+        if (line.keepsRequestHeader()) {
+            return true;
+        }
+        NginxScope scope = request.scope;
+        boolean isForAllLocations = HeadersMore.ofRequest(request.server.scope).contains(more);
+        boolean staysInLocation = LocationTranslator.pass(request.location()).isPresent()
+                && scope.declaring("internal", "try_files", "mirror").isEmpty()
+                && request.location()
+                        .block()
+                        .descendants()
+                        .noneMatch(it ->
+                                it.name().equals("rewrite") && !it.lastArg().equals("break"))
+                && scope.all("error_page").stream()
+                        .noneMatch(page -> page.lastArg().startsWith("@"));
+        return ProxyHeaders.isPlainInputHeader(line)
+                && more.types().isEmpty()
+                && more.flags().isEmpty()
+                && (isForAllLocations || staysInLocation)
+                && !request.server.translation.readsVariableFrom(line.variable())
+                && !isOn(scope, "auth_request")
+                && !("authorization".startsWith(line.prefix()) && isOn(scope, "auth_basic"));
+    }
+
+    private static boolean isOn(NginxScope scope, String name) {
+        return scope.find(name).filter(it -> !it.arg(0).equals("off")).isPresent();
+    }
+
+    /** Applies nginx's access phase, and returns the route's {@code access}, {@code auth} and {@code respond}. */
     OutputMap restrictions(SymbolicRequest request) {
         NginxScope scope = request.scope;
         boolean needsOnlyOne = scope.value("satisfy", ALL).equalsIgnoreCase("any");
@@ -87,7 +125,8 @@ final class NginxAccess {
                 .orElseGet(() -> rules(List.of()));
         declared.malformed().forEach(rule -> deny(request, rule, "Write an IP address, a network or all."));
         List<Rule> rules = declared.valid();
-        List<String> authenticators = new NginxAuthentication(request).authenticators();
+        var authentication = new NginxAuthentication(request);
+        List<String> authenticators = authentication.authenticators();
         RealIp realIp = request.server.translation.realIp;
         boolean isAlternative = needsOnlyOne && !authenticators.isEmpty();
         boolean testsAddress = rules.stream().anyMatch(rule -> rule.network() != null)
@@ -108,6 +147,7 @@ final class NginxAccess {
             keys.put("access", denyAll());
         }
         authenticators.reversed().forEach(name -> OutputConfig.requireFirst(keys, name));
+        authentication.rejection().ifPresent(status -> keys.putAll(LocationTranslator.respond(status)));
         return keys;
     }
 

@@ -12,8 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Translates {@code auth_basic} and {@code auth_request} into authenticators, for one request. */
 final class NginxAuthentication {
@@ -22,6 +24,7 @@ final class NginxAuthentication {
     private final SymbolicRequest request;
     private final NginxScope scope;
     private final OutputConfig output;
+    private OptionalInt rejection = OptionalInt.empty();
 
     NginxAuthentication(SymbolicRequest request) {
         this.request = request;
@@ -44,7 +47,7 @@ final class NginxAuthentication {
                 if (method.equals("auth_basic")) {
                     basic(directive).ifPresent(names::add);
                 } else {
-                    names.add(forward(directive));
+                    forward(directive).ifPresent(names::add);
                 }
             } catch (UntranslatableException e) {
                 e.report();
@@ -52,6 +55,11 @@ final class NginxAuthentication {
             }
         }
         return names;
+    }
+
+    /** Returns the status for a request that the script of the {@code auth_request} location has rejected. */
+    OptionalInt rejection() {
+        return rejection;
     }
 
     /** Returns nothing if the realm is a variable whose value is {@code off}. */
@@ -75,9 +83,22 @@ final class NginxAuthentication {
         return value.text();
     }
 
-    private String forward(NginxDirective directive) {
+    /** Returns nothing if the location decides without a service. */
+    private Optional<String> forward(NginxDirective directive) {
         SymbolicRequest subrequest = subrequest(directive);
+        RewriteScript.Outcome outcome = RewriteScript.run(subrequest, 0);
+        if (subrequest.denial != null) {
+            throw new UntranslatableException(subrequest.denial.directive(), subrequest.denial.advice());
+        }
+        if (outcome instanceof RewriteScript.Outcome.Return result
+                && !scope.value("satisfy", "all").equalsIgnoreCase("any")) {
+            decide(result.status());
+            return Optional.empty();
+        } else if (!(outcome instanceof RewriteScript.Outcome.Proceed) || subrequest.ifMissing != null) {
+            throw new UntranslatableException(directive, "Its location must forward the request itself.");
+        }
         NginxDirective pass = LocationTranslator.pass(subrequest.scope)
+                .or(() -> LocationTranslator.pass(subrequest.location()))
                 .filter(it -> it.name().equals("proxy_pass"))
                 .orElseThrow(() -> new UntranslatableException(directive, "Its location needs a proxy_pass."));
         OutputMap forward = new ProxyPass(subrequest, pass).authService();
@@ -87,27 +108,29 @@ final class NginxAuthentication {
         if (subrequest.denial != null) {
             throw new UntranslatableException(subrequest.denial.directive(), subrequest.denial.advice());
         }
-        scope.all("auth_request_set").forEach(set -> ResponseFilters.attempt(() -> define(set, forward)));
-        return output.addAuthenticator(
-                directive.arg(0), OutputMap.of("forward", forward).source(directive.entry()));
+        scope.all("auth_request_set").forEach(set -> define(set, forward));
+        return Optional.of(output.addAuthenticator(
+                directive.arg(0), OutputMap.of("forward", forward).source(directive.entry())));
     }
 
-    /** Returns the subrequest after the script of its location. nginx skips the access phase for it. */
+    private void decide(int status) {
+        if (status / 100 != 2) {
+            rejection = OptionalInt.of(status == 401 || status == 403 ? status : 500);
+        }
+        scope.all("auth_request_set").forEach(set -> define(set, /* forward= */ null));
+    }
+
+    /** Returns the subrequest before the script of its location. nginx skips the access phase for it. */
     private SymbolicRequest subrequest(NginxDirective directive) {
         var path = new KnownText(directive.arg(0), /* isComplete= */ true);
-        if (!path.start().matches("/[^$?]*") || request.server.scriptMightApply(path)) {
-            throw new UntranslatableException(directive, "Use a fixed path that the server's rewrites leave alone.");
+        var rewritten =
+                new UntranslatableException(directive, "Use a fixed path that the server's rewrites leave alone.");
+        if (!path.start().matches("/[^$?]*")) {
+            throw rewritten;
         }
         SymbolicRequest subrequest = request.copy(request.branches);
-        subrequest.scope = request.server
-                .locations
-                .find(path)
-                .filter(found -> found.role() == Role.HANDLER
-                        && found.scope().block().name().equals("location")
-                        && !Selector.of(found.scope().block()).isRegex())
-                .orElseThrow(() -> new UntranslatableException(directive, "Give the path an exact or prefix location."))
-                .scope();
-        subrequest.scope.block().use();
+        subrequest.ifMissing = null;
+        subrequest.headerCases = List.of();
         subrequest.uri = ValueTemplate.literal(path.start());
         subrequest.args = ValueTemplate.EMPTY;
         subrequest.uriHasQuery = false;
@@ -115,36 +138,53 @@ final class NginxAuthentication {
         subrequest.capturing = null;
         subrequest.denial = null;
         subrequest.identity.clear();
-        request.server.translation.access.beforeRewrite(subrequest);
-        boolean onlyForwards = subrequest.scope.block().children().stream()
-                .noneMatch(step -> step.name().matches("if|rewrite|return|try_files|limit_except"));
-        if (!onlyForwards) {
-            throw new UntranslatableException(directive, "Its location must do nothing but set variables and forward.");
+        if (request.server.scriptMightApply(path)) {
+            subrequest.scope = request.server.scope;
+            if (!(RewriteScript.run(subrequest, 0) instanceof RewriteScript.Outcome.Proceed)) {
+                throw rewritten;
+            }
         }
-        RewriteScript.run(subrequest, 0);
+        subrequest.scope = request.server
+                .locations
+                .find(path)
+                .filter(found -> found.role() == Role.HANDLER
+                        && found.scope().block().name().equals("location"))
+                .orElseThrow(() -> new UntranslatableException(directive, "Give the path a location."))
+                .scope();
+        NginxDirective location = subrequest.scope.block().use();
+        Selector.of(location).regex().ifPresent(regex -> subrequest.captureMatch(location, regex, subrequest.uri));
+        request.server.translation.access.beforeRewrite(subrequest);
+        if (!subrequest.scope.own("try_files", "limit_except").isEmpty()) {
+            throw new UntranslatableException(directive, "Its location cannot have try_files or limit_except.");
+        }
         return subrequest;
     }
 
-    /** Gives the variable of an {@code auth_request_set} its value, which conditions cannot test. */
-    private void define(NginxDirective set, OutputMap forward) {
-        String variable = set.arg(0).toLowerCase(Locale.ROOT);
+    /**
+     * Gives the variable of an {@code auth_request_set} its value, which conditions cannot test. A value without an
+     * equivalent is reported where it is used.
+     *
+     * @param forward null if no service is asked
+     */
+    private void define(NginxDirective set, @Nullable OutputMap forward) {
+        String variable = set.use().arg(0).toLowerCase(Locale.ROOT);
         ValueTemplate placeholder = PathCaptures.unknown(variable);
-        try {
-            request.identity.put(placeholder, value(set, forward));
-            set.use();
-        } finally {
-            request.variables.put(variable.replace("$", ""), placeholder);
-        }
+        ResponseFilters.attempt(() -> {
+            ValueTemplate value = value(set, forward);
+            if (request.server.translation.lookups.variables(value).stream().noneMatch(PathCaptures::isUnknown)) {
+                request.identity.put(placeholder, value);
+            }
+        });
+        request.variables.put(variable.replace("$", ""), placeholder);
     }
 
-    private ValueTemplate value(NginxDirective set, OutputMap forward) {
+    private ValueTemplate value(NginxDirective set, @Nullable OutputMap forward) {
         Optional<String> header = responseHeader(set);
         if (header.isEmpty()) {
-            ValueTemplate value = request.expand(set, set.arg(1));
-            PathCaptures.requireKnown(set, value);
-            return value;
-        }
-        if (!goesToClient(header.get(), set.arg(0))) {
+            return request.expand(set, set.arg(1));
+        } else if (forward == null) {
+            return ValueTemplate.EMPTY;
+        } else if (!goesToClient(header.get(), set.arg(0))) {
             return ValueTemplate.variable("auth.claim." + header.get());
         }
         forward.add("client-headers", header.get());
@@ -154,7 +194,7 @@ final class NginxAuthentication {
     private boolean goesToClient(String header, String variable) {
         return switch (header) {
             case "set-cookie" ->
-                scope.all("add_header").stream()
+                scope.addedHeaders().stream()
                         .anyMatch(add -> add.arg(0).equalsIgnoreCase(header)
                                 && add.arg(1).equalsIgnoreCase(variable));
             case "location" ->

@@ -4,15 +4,20 @@ import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.nginx.syntax.NginxValues;
 import io.headgate.importer.output.OutputMap;
+import io.headgate.importer.output.ValueTemplate;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Translates the {@code error_page} directives that apply to one route. Used once. */
 final class NginxErrorPages {
     private static final int NOT_MODIFIED = 304;
+
+    /** A page that depends on its status takes an entry, and often a route, for each. */
+    private static final int MAX_SEPARATE_PAGES = 16;
 
     /** nginx's own codes, which it sends as 400. */
     private static final int HEADERS_TOO_LARGE = 494;
@@ -56,6 +61,35 @@ final class NginxErrorPages {
         if (entry.isEmpty()) {
             return;
         }
+        if (!as.startsWith("=")
+                && readsStatus(target)
+                && entry.get("status") instanceof List<?> statuses
+                && statuses.size() <= MAX_SEPARATE_PAGES) {
+            for (Object status : statuses) {
+                request.variables.put("status", ValueTemplate.literal(status.toString()));
+                try {
+                    add(page, target, as, OutputMap.of("status", status));
+                } finally {
+                    request.variables.remove("status");
+                }
+            }
+        } else {
+            add(page, target, as, entry);
+        }
+    }
+
+    /** Whether a target, or the request that its named location makes, depends on {@code $status}. */
+    private boolean readsStatus(String target) {
+        Stream<String> texts = request.server.namedLocation(target).stream()
+                .flatMap(location -> location.block().descendants())
+                .filter(directive -> !directive.name().matches("add_header|more_set_headers"))
+                .flatMap(directive -> directive.args().stream());
+        return Stream.concat(Stream.of(target), texts)
+                .flatMap(NginxVariables::names)
+                .anyMatch("status"::equals);
+    }
+
+    private void add(NginxDirective page, String target, String as, OutputMap entry) {
         int status = as.matches("=.+") ? NginxValues.number(page, as.substring(1)) : 0;
         var location = new LocationTranslator(request);
         if (NginxAuthentication.isServicesLocation(request, target) || redirectsClient(page, target)) {
@@ -67,6 +101,13 @@ final class NginxErrorPages {
                 throw new UntranslatableException(page, "Give the page a status from 200 to 599 that has a body.");
             }
             entry.put("internal-redirect", location.target(page, target));
+            if (!as.equals("=")
+                    && request.server
+                            .namedLocation(target)
+                            .flatMap(LocationTranslator::pass)
+                            .isPresent()) {
+                page.entry().differs("Headgate requests the page with GET, where nginx keeps the method and the body.");
+            }
             if (as.startsWith("=")) {
                 entry.put("as", status == 0 ? "target" : (Object) status);
             }

@@ -354,7 +354,17 @@ final class NginxHosts {
                         .orElseThrow();
                 try {
                     if (pattern.startsWith("$")) {
-                        throw new UntranslatableException(directive, "Add the machine's name to the host's aliases.");
+                        directive
+                                .entry()
+                                .differs("It is each node's own name, and other servers' wildcards precede it.");
+                        server.block().use();
+                        RequestCondition isOwnName = TextConditions.text(
+                                ValueTemplate.variable("host").plus(" ").plus(ValueTemplate.variable("hostname")),
+                                "([^ ]+) \\1");
+                        new ServerTranslator(translation, server, List.of(ANY), its, clientAuth, routes)
+                                .translate(Stream.concat(conditions(its.getFirst()).stream(), Stream.of(isOwnName))
+                                        .toList());
+                        continue;
                     }
                     String regex = pattern.startsWith("~")
                             ? pattern.substring(1)

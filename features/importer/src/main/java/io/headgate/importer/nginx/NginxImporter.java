@@ -2,6 +2,7 @@ package io.headgate.importer.nginx;
 
 import io.headgate.importer.Importer;
 import io.headgate.importer.nginx.catalog.DirectiveCatalog;
+import io.headgate.importer.nginx.catalog.InertDirectives;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxParser;
 import io.headgate.importer.nginx.syntax.NginxScope;
@@ -29,6 +30,7 @@ public final class NginxImporter implements Importer {
         Ledger.Entry implied = new Ledger().enter(new SourceLine(file.toString(), 1), "server");
         var main = new NginxDirective("main", List.of(), parser.parse(), implied);
         DirectiveCatalog.checkArguments(main);
+        InertDirectives.mark(main, /* isWhole= */ !main.children("http").isEmpty());
         var output = new OutputConfig();
         Path prefix = parser.prefix().toAbsolutePath().normalize();
         for (NginxDirective section : sections(main)) {

@@ -57,8 +57,17 @@ final class NginxPools {
         return OutputMap.of("timeouts", OutputMap.of("connect", NginxListeners.atLeastASecond(connect)));
     }
 
-    /** Returns the value of a pool's {@code tls}. */
-    OutputMap tls(NginxScope scope, String module, NginxDirective pass, String destination) {
+    /**
+     * Returns the value of a pool's {@code tls}.
+     *
+     * @param variables those that {@code set} has assigned
+     */
+    OutputMap tls(
+            NginxScope scope,
+            String module,
+            NginxDirective pass,
+            String destination,
+            Map<String, ValueTemplate> variables) {
         var tls = new OutputMap();
         boolean verifies = scope.isOn(module + "_ssl_verify");
         if (verifies) {
@@ -73,6 +82,11 @@ final class NginxPools {
         if (name.matches("\\$(host|http_host|server_name|ssl_server_name)")) {
             name = serverName(scope, module + "_ssl_name").orElse(name);
         }
+        ValueTemplate expanded = NginxVariables.replace(
+                name,
+                variable ->
+                        variables.getOrDefault(variable.toLowerCase(Locale.ROOT), ValueTemplate.variable(variable)));
+        name = expanded.isLiteral() && !name.equals("$proxy_host") ? expanded.text() : name;
         boolean isUsed = verifies
                 || scope.find(module + "_ssl_server_name")
                         .filter(it -> it.arg(0).equals("on"))
@@ -111,6 +125,20 @@ final class NginxPools {
         } else if (!chain.isEmpty()) {
             tls.put("cert", files.apply(chain)).put("key", files.apply(key));
         }
+    }
+
+    /** Returns whether a destination is an upstream whose servers are all {@code down}, and reports that. */
+    boolean isDown(String destination) {
+        NginxDirective upstream = upstreams.get(destination.toLowerCase(Locale.ROOT));
+        List<NginxDirective> servers = upstream == null ? List.of() : upstream.children("server");
+        if (upstream == null
+                || servers.isEmpty()
+                || !servers.stream().allMatch(it -> it.args().contains("down"))) {
+            return false;
+        }
+        upstream.entry().differs("All its servers are down, so its routes have no pool and respond with 502.");
+        servers.forEach(NginxDirective::use);
+        return true;
     }
 
     private boolean isUpstream(String destination) {
@@ -173,7 +201,8 @@ final class NginxPools {
             ResponseFilters.attempt(() -> {
                 switch (directive.name()) {
                     case "server" -> server(directive.use(), pool, endpoints);
-                    case "least_conn", "least_time", "random", "ip_hash", "hash" -> policy(directive.use(), pool);
+                    case "least_conn", "fair", "least_time", "random", "ip_hash", "hash", "consistent_hash" ->
+                        policy(directive.use(), pool);
                     case "sticky" -> sticky(directive.use(), pool);
                     default -> {}
                 }
@@ -182,7 +211,7 @@ final class NginxPools {
         if (endpoints.isEmpty()) {
             throw new UntranslatableException(upstream, "A pool needs an endpoint that is not down.");
         }
-        healthChecks.addTo(pool, upstream.arg(0));
+        healthChecks.addTo(pool, upstream);
         return endpoints;
     }
 
@@ -271,7 +300,7 @@ final class NginxPools {
 
     private static void policy(NginxDirective policy, OutputMap pool) {
         switch (policy.name()) {
-            case "least_conn" -> pool.put("policy", "least-request");
+            case "least_conn", "fair" -> pool.put("policy", "least-request");
             case "least_time" -> pool.put("policy", "peak-ewma");
             case "random" -> pool.put("policy", policy.args().isEmpty() ? "random" : "least-request");
             default -> {

@@ -11,8 +11,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -59,7 +61,10 @@ final class NginxTranslation {
     private final Map<List<Object>, MapBlock> blocks = new HashMap<>();
     private final Map<NginxDirective, UntranslatableException> failures = new HashMap<>();
     private final Map<NginxDirective, ScriptIndex> scripts = new HashMap<>();
-    private final Set<String> readVariables = new HashSet<>(Set.of("$args", "$limit_rate"));
+    private final NavigableSet<String> readVariables = new TreeSet<>(Set.of("$args", "$limit_rate"));
+    /** The servers that define each variable. The top block stands for directives outside any server. */
+    private final Map<String, Set<NginxDirective>> definers = new HashMap<>();
+
     private final Set<String> readAfterServerScript = new HashSet<>();
     private final Map<String, Optional<SearchRegex>> regexes = new HashMap<>();
 
@@ -90,6 +95,25 @@ final class NginxTranslation {
                 .flatMap(argument -> VARIABLE.matcher(argument).results())
                 .forEach(variable -> readVariables.add("$" + variable.group(1).toLowerCase(Locale.ROOT)));
         collectLaterReads(top.block(), /* isServerScript= */ false);
+        for (NginxDirective child : top.block().children()) {
+            NginxDirective owner = child.name().equals("server") ? child : top.block();
+            Stream.concat(Stream.of(child), child.descendants())
+                    .flatMap(NginxTranslation::variablesDefined)
+                    .forEach(name -> definers.computeIfAbsent(name.toLowerCase(Locale.ROOT), _ -> new HashSet<>())
+                            .add(owner));
+        }
+    }
+
+    private static Stream<String> variablesDefined(NginxDirective directive) {
+        Stream<String> groups = Stream.concat(Stream.of(directive.name()), directive.args().stream())
+                .flatMap(word -> NAMED_GROUP.matcher(word).results())
+                .map(group -> group.group(1));
+        return Stream.concat(
+                groups,
+                directive.name().matches("set|set_.*|.*_set")
+                                && !directive.args().isEmpty()
+                        ? NginxVariables.names(directive.arg(0))
+                        : Stream.empty());
     }
 
     private static Stream<String> argumentsRead(NginxDirective directive) {
@@ -125,6 +149,17 @@ final class NginxTranslation {
     /** Whether the value of a variable, given with its dollar sign, may have an effect on the output. */
     boolean isRead(String variable) {
         return readVariables.contains(variable.toLowerCase(Locale.ROOT));
+    }
+
+    /** Like {@link #isRead}, for all variables whose names start with a text in lower case. */
+    boolean readsVariableFrom(String start) {
+        return !readVariables.subSet(start, start + Character.MAX_VALUE).isEmpty();
+    }
+
+    /** Whether only other servers give a variable a value, so that it is empty in this one. */
+    boolean isSetOnlyOutside(NginxDirective server, String variable) {
+        Set<NginxDirective> owners = definers.getOrDefault(variable, Set.of());
+        return !owners.isEmpty() && !owners.contains(server) && !owners.contains(top.block());
     }
 
     /** Whether the file is meant to be included in an nginx.conf, of which the importer assumes the usual defaults. */

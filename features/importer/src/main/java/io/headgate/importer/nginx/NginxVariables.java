@@ -235,6 +235,17 @@ final class NginxVariables {
                         isTls(request) ? "h2" : "h2c",
                         ValueTemplate.EMPTY);
             case "http3", "quic" -> ValueTemplate.EMPTY;
+            case "bytes_sent", "body_bytes_sent" -> ValueTemplate.literal("0");
+            case "gzip_ratio", "request_completion" -> ValueTemplate.EMPTY;
+            case "request_port" -> requestPort();
+            case "is_request_port" ->
+                lookups.choice(directive, name, requestPort(), "", "", ValueTemplate.literal(":"));
+            case "proxy_host", "proxy_port" ->
+                pass(request).isEmpty()
+                                && !request.isErrorPage
+                                && request.scope.find("internal").isEmpty()
+                        ? ValueTemplate.EMPTY
+                        : PathCaptures.unknown("$" + name + " here");
             case "nginx_version" -> standIn(name, ValueTemplate.EMPTY, "Headgate does not reveal its version.");
 
             case "date_gmt", "date_local", "time_local", "time_iso8601" ->
@@ -249,7 +260,7 @@ final class NginxVariables {
             case "server_name" -> serverName(request);
             case "ssl_server_name" -> {
                 // A client chooses its Host freely, so that must not stand in for the name in a condition.
-                if (!directive.name().matches("\\w+_set_header|\\w+_param|add_header")) {
+                if (!directive.name().matches("\\w+_set_header|\\w+_param|add_header|return")) {
                     yield PathCaptures.unknown("$" + name + " here");
                 }
                 directive.entry().differs("Headgate takes the requested host in place of the name from the handshake.");
@@ -265,11 +276,43 @@ final class NginxVariables {
                 if (name.startsWith("ssl_client_")) {
                     yield NginxClientAuth.variable(request, name);
                 }
-                yield LookupTable.isGroup(name) || request.server.variables.isUnsetAt(request.location(), name)
+                yield LookupTable.isGroup(name)
+                                || request.server.variables.isUnsetAt(request.location(), name)
+                                || isEmptyHere(request, name)
                         ? ValueTemplate.EMPTY
                         : groupOfMap(name);
             }
         };
+    }
+
+    /** Whether a variable without an equivalent has no value in nginx either. */
+    private boolean isEmptyHere(SymbolicRequest request, String name) {
+        if (name.matches("ssl_(session_(id|reused)|curves?|ciphers|alpn_protocol|sigalgs?)")) {
+            return !request.server.hasTls();
+        } else if (name.matches("upstream_(connect_time|response_length|bytes_(sent|received)|cookie_.+)")) {
+            return isBeforeAttempt(request);
+        }
+        return translation.isSetOnlyOutside(request.server.scope.block(), name) || isBeforeAuthRequest(request, name);
+    }
+
+    /** A location's script runs before its {@code auth_request}. A test that may reject a request stays unknown. */
+    private boolean isBeforeAuthRequest(SymbolicRequest request, String name) {
+        return directive.name().equals("if")
+                && directive.children().stream().allMatch(child -> child.name().matches("set|add_header"))
+                && request.location().own("auth_request_set").stream()
+                        .anyMatch(set -> set.arg(0).equalsIgnoreCase("$" + name))
+                && request.location()
+                        .block()
+                        .descendants()
+                        .noneMatch(step -> step.name().matches("return|rewrite|try_files"));
+    }
+
+    private ValueTemplate requestPort() {
+        return lookups.group(
+                directive,
+                ValueTemplate.variable("authority"),
+                translation.regex(directive, ":(?<request_port>[0-9]+)$", false),
+                1);
     }
 
     private static ValueTemplate time(String name) {
@@ -283,7 +326,9 @@ final class NginxVariables {
     /** Returns a variable that describes the request to the endpoint, or the time until the response. */
     private ValueTemplate ofExchange(SymbolicRequest request, String name) {
         boolean isUpstream = name.startsWith("upstream_");
-        if (!SEE_RESPONSE.contains(directive.name())) {
+        if (!isUpstream && isBeforeAttempt(request)) {
+            return standIn(name, ValueTemplate.literal("0.000"), "It is 0.000, as in nginx unless the client is slow.");
+        } else if (!SEE_RESPONSE.contains(directive.name())) {
             return isUpstream && isBeforeAttempt(request)
                     ? ValueTemplate.EMPTY
                     : PathCaptures.unknown("$" + name + " here");
@@ -356,7 +401,7 @@ final class NginxVariables {
             return pass.isEmpty() ? ValueTemplate.EMPTY : value;
         }
         boolean isEdited = Stream.concat(
-                        request.scope.all("add_header").stream().takeWhile(each -> !each.equals(directive)),
+                        request.scope.addedHeaders().stream().takeWhile(each -> !each.equals(directive)),
                         pass.stream().flatMap(it -> request.scope.all(ProxyPass.module(it) + "_hide_header").stream()))
                 .anyMatch(each -> each.arg(0).equalsIgnoreCase(header));
         if (isEdited && !directive.name().equals("expires")) {

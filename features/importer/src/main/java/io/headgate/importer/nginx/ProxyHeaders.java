@@ -3,6 +3,7 @@ package io.headgate.importer.nginx;
 import io.headgate.configuration.filter.cookies.CookiesFilterType;
 import io.headgate.configuration.yaml.ReservedHeaders;
 import io.headgate.configuration.yaml.TextRule;
+import io.headgate.importer.nginx.module.HeadersMore;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.output.OutputMap;
@@ -15,6 +16,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Translates the directives with which nginx edits the headers that it exchanges with an endpoint. */
 final class ProxyHeaders {
@@ -83,6 +85,11 @@ final class ProxyHeaders {
     }
 
     private void setHeader(NginxDirective header) {
+        if (header.arg(1).isEmpty() && !TextRule.TOKEN.accepts(header.arg(0))) {
+            // It only keeps the block from inheriting headers.
+            header.use();
+            return;
+        }
         String name = ResponseFilters.headerName(header);
         String text = header.arg(1);
         boolean isDefault = FORWARDING_DEFAULTS.matcher(name + " " + text).matches();
@@ -149,6 +156,40 @@ final class ProxyHeaders {
         }
     }
 
+    /** Applies the changes of headers-more to the client's headers, unless a {@code *_set_header} replaces them. */
+    void addInputHeaders() {
+        OutputMap edits = route.map("headers").map("request");
+        for (HeadersMore more : HeadersMore.ofRequest(scope)) {
+            more.directive().use();
+            for (HeadersMore.Line line : more.lines()) {
+                if (line.keepsRequestHeader()
+                        || !isPlainInputHeader(line)
+                        || scope.all(module + "_set_header").stream()
+                                .anyMatch(it -> it.arg(0).equalsIgnoreCase(line.name()))) {
+                    continue;
+                }
+                if (line.isPrefix()) {
+                    edits.add("remove-prefixes", line.prefix());
+                    continue;
+                }
+                edits.map("set").remove(line.name());
+                remove(edits, line.name());
+                if (!line.value().isEmpty()) {
+                    ResponseFilters.attempt(() -> edits.map("set")
+                            .put(line.name(), ResponseFilters.headerValue(request, more.asDirective(line))));
+                }
+            }
+        }
+    }
+
+    /** Whether a header matters only to endpoints, and not to nginx or Headgate itself. */
+    static boolean isPlainInputHeader(HeadersMore.Line line) {
+        return TextRule.TOKEN.accepts(line.prefix())
+                && (line.isPrefix() || !line.name().contains("*"))
+                && !ReservedHeaders.isManaged(line.name())
+                && !line.name().matches("host|cookie|referer|range|if-.*|accept-encoding|content-.*");
+    }
+
     void addResponseHeaders() {
         List<String> passed = new ArrayList<>();
         for (NginxDirective header : scope.all(module + "_pass_header")) {
@@ -156,6 +197,10 @@ final class ProxyHeaders {
             request.server.routes.pass(passed.getLast());
         }
         for (NginxDirective header : scope.all(module + "_hide_header")) {
+            if (!TextRule.TOKEN.accepts(header.arg(0))) {
+                header.entry().unnecessary("No header has this name.");
+                continue;
+            }
             ResponseFilters.attempt(() -> {
                 String name = ResponseFilters.headerName(header);
                 if (ReservedHeaders.isManaged(name)) {
@@ -251,15 +296,17 @@ final class ProxyHeaders {
         }
     }
 
-    /** Translates a block's only rule for an attribute, if it is for any value or its replacement has variables. */
+    /** Translates a rule as a replacement in the header, if the key {@code cookies} cannot express it. */
     private boolean replaceAttribute(NginxDirective rule, String part) {
-        String from = rule.arg(0);
+        ValueTemplate expanded =
+                rule.arg(0).startsWith("~") ? ValueTemplate.literal(rule.arg(0)) : request.expand(rule, rule.arg(0));
+        String from = expanded.isLiteral() ? expanded.text() : rule.arg(0);
         boolean isForAny = from.matches("~\\*?\\^?\\(?/?\\.[*+]\\)?\\$?");
-        if (scope.all(rule.name()).size() > 1
-                || NginxVariables.names(rule.arg(1)).anyMatch(LookupTable::isGroup)
-                || (!isForAny
-                        && (from.matches("~.*|.*\\$.*")
-                                || request.expand(rule, rule.arg(1)).isLiteral()))) {
+        boolean capturesAll = isForAny && from.contains("(");
+        if ((scope.all(rule.name()).size() > 1 && (isForAny || part.equals("path")))
+                || NginxVariables.names(rule.arg(1))
+                        .anyMatch(name -> LookupTable.isGroup(name) && !(capturesAll && name.equals("1")))
+                || (!isForAny && (from.matches("~.*|.*\\$.*") || isForCookiesKey(request.expand(rule, rule.arg(1)))))) {
             return false;
         }
         String value = isForAny
@@ -267,11 +314,23 @@ final class ProxyHeaders {
                 : part.equals("path")
                         ? WholeRegex.quote(from)
                         : "\\.?(?i:" + WholeRegex.quote(from.replaceFirst("^\\.", "")) + ")(?=;|$)";
+        ValueTemplate with = NginxVariables.replace(
+                rule.arg(1),
+                name -> name.equals("1") ? ValueTemplate.variable("2") : withoutCaptures(rule, "${" + name + "}"));
         replaceInResponse(
                 "set-cookie",
-                "(; *(?i:" + part + ")=)" + value,
-                ValueTemplate.variable("1").plus(withoutCaptures(rule, rule.arg(1))));
+                "(; *(?i:" + part + ")=)" + (capturesAll ? "(" + value + ")" : value),
+                ValueTemplate.variable("1").plus(with));
         return true;
+    }
+
+    /** Whether a replacement is fixed, and adds only attributes that the key {@code cookies} has. */
+    private static boolean isForCookiesKey(ValueTemplate to) {
+        return to.isLiteral()
+                && !to.text().isEmpty()
+                && Stream.of(to.text().split(";", -1))
+                        .skip(1)
+                        .allMatch(flag -> flag.strip().matches("(?i)|secure|httponly|samesite=(strict|lax|none)"));
     }
 
     /** Before {@code proxy_cookie_flags}, configurations added attributes to the path: {@code "/; Secure"}. */

@@ -7,6 +7,7 @@ import io.headgate.importer.nginx.LocationOrder.Selector;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.nginx.syntax.NginxValues;
+import io.headgate.importer.output.AcceptedValues;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.Units;
 import io.headgate.importer.output.ValueTemplate;
@@ -136,7 +137,7 @@ final class ProxyPass {
     /** Returns the settings of a forward authenticator that sends the same subrequest as {@code auth_request}. */
     OutputMap authService() {
         scope.use("proxy_pass_request_body");
-        if (scope.find("proxy_set_body").isPresent()
+        if (!scope.value("proxy_set_body", "").isEmpty()
                 || !scope.value("proxy_method", "GET").equals("GET")) {
             throw new UntranslatableException(pass, "Headgate asks an auth service with GET, and without a body.");
         }
@@ -148,10 +149,15 @@ final class ProxyPass {
             throw new UntranslatableException(pass, "The auth service may depend on a header that is not translated.");
         }
         OutputMap rewrite = route.map("rewrite");
-        if (!(rewrite.get("path") instanceof String path && rewrite.get("query") instanceof String query)) {
-            throw new UntranslatableException(pass, "Give the auth service a fixed path and query.");
+        Object query = rewrite.get("query");
+        if (!(rewrite.get("path") instanceof String path) || query == null) {
+            throw new UntranslatableException(pass, "Give the auth service a fixed path.");
         }
-        forward.put("path", query.isEmpty() ? path : path + "?" + query);
+        forward.put(
+                "path",
+                query instanceof OutputMap variable
+                        ? OutputMap.of("template", ValueTemplate.literal(path) + "?" + variable.get("template"))
+                        : query.equals("") ? path : path + "?" + query);
         Optional.ofNullable(rewrite.get("host")).ifPresent(host -> forward.put("host", host));
         forward.put("responses", "status")
                 .map("request-headers")
@@ -167,7 +173,7 @@ final class ProxyPass {
         request.variables.put("proxy_port", ValueTemplate.literal(url.port()));
         new ProxyHeaders(request, module, route).addRequestHeaders(url.host());
         if (route.map("rewrite").get("host") instanceof String host
-                && !RouteValues.accepts(Template.Kind.HOST, ValueTemplate.literal(host))) {
+                && !AcceptedValues.accepts(Template.Kind.HOST, ValueTemplate.literal(host))) {
             route.map("rewrite").remove("host");
             pass.entry().differs(host + " is not a valid Host header, so Headgate sends the client's.");
         }
@@ -182,6 +188,9 @@ final class ProxyPass {
             return route.putAll(LocationTranslator.respond(500));
         }
         Url url = url();
+        if (request.server.translation.pools.isDown(url.destination())) {
+            return route.putAll(LocationTranslator.respond(502));
+        }
         NginxPools.Pool pool = pool(url);
         route.put("pool", pool.name());
         if (!split.isEmpty()) {
@@ -205,6 +214,7 @@ final class ProxyPass {
             }
         }
         var headers = new ProxyHeaders(request, module, route);
+        headers.addInputHeaders();
         headers.addResponseHeaders();
         if (module.equals("proxy")) {
             headers.addLocations(defaultLocation(url));
@@ -278,9 +288,11 @@ final class ProxyPass {
      * those requests are forwarded that need no such change.
      */
     private void replacedRequests() {
-        scope.use(module + "_set_body").ifPresent(body -> {
-            throw new UntranslatableException(body, "Headgate forwards the client's body.");
-        });
+        scope.use(module + "_set_body")
+                .filter(body -> !body.arg(0).equals("$request_body"))
+                .ifPresent(body -> {
+                    throw new UntranslatableException(body, "Headgate forwards the client's body.");
+                });
         scope.use(module + "_pass_request_headers")
                 .filter(flag -> flag.arg(0).equals("off") && !module.equals("proxy"))
                 .ifPresent(flag -> {
@@ -372,7 +384,7 @@ final class ProxyPass {
             settings.put("protocol", module.equals("grpc") || module.equals("proxy") ? "http2" : module);
         }
         if (url.isTls()) {
-            settings.put("tls", pools.tls(scope, module, pass, url.destination()));
+            settings.put("tls", pools.tls(scope, module, pass, url.destination(), request.variables));
         }
         int defaultPort = module.equals("proxy") || module.equals("grpc") ? (url.isTls() ? 443 : 80) : 0;
         settings.putAll(pools.settings(scope, module));

@@ -3,6 +3,7 @@ package io.headgate.importer.nginx;
 import io.headgate.configuration.yaml.ReservedHeaders;
 import io.headgate.configuration.yaml.TextRule;
 import io.headgate.importer.nginx.DeferredIfs.HeaderCase;
+import io.headgate.importer.nginx.module.HeadersMore;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.nginx.syntax.NginxValues;
@@ -11,13 +12,13 @@ import io.headgate.importer.output.Units;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Translates the directives that apply to every response of a block, whatever generates it. */
@@ -47,7 +48,7 @@ final class ResponseFilters {
             if (route.has("files") && scope.value("etag", "on").equals("off")) {
                 ProxyHeaders.remove(route.map("headers").map("response"), "etag");
             }
-            moreHeaders(route);
+            HeadersMore.ofResponse(scope).forEach(more -> attempt(() -> moreHeaders(route, more)));
             scope.use("expires").ifPresent(expires -> attempt(() -> expires(route, expires)));
             redirectToIndex(route);
             if (!route.has("redirect")) {
@@ -95,14 +96,14 @@ final class ResponseFilters {
     /** Adds the headers that all cases share to the route, and a rule for the others of each case. */
     private void addHeaders(OutputMap route) {
         if (request.headerCases.isEmpty()) {
-            scope.all("add_header").forEach(header -> attempt(() -> addHeader(route, header)));
+            scope.addedHeaders().forEach(header -> attempt(() -> addHeader(route, header)));
             return;
         }
         Set<List<String>> shared = new HashSet<>(arguments(request.headerCases.getFirst()));
         request.headerCases.forEach(each -> shared.retainAll(arguments(each)));
         for (HeaderCase each : request.headerCases) {
             var edited = new OutputMap();
-            for (NginxDirective header : each.scope().all("add_header")) {
+            for (NginxDirective header : each.scope().addedHeaders()) {
                 OutputMap repeated = each.equals(request.headerCases.getLast()) ? route : new OutputMap();
                 attempt(() -> addHeader(shared.contains(header.args()) ? repeated : edited, header));
             }
@@ -116,14 +117,12 @@ final class ResponseFilters {
     }
 
     private static List<List<String>> arguments(HeaderCase headers) {
-        return headers.scope().all("add_header").stream()
-                .map(NginxDirective::args)
-                .toList();
+        return headers.scope().addedHeaders().stream().map(NginxDirective::args).toList();
     }
 
     /** nginx serves an index through an internal redirect, so a map of the path sees the name of the index. */
     private void redirectToIndex(OutputMap route) {
-        boolean readsPath = Stream.concat(scope.all("add_header").stream(), scope.all("expires").stream())
+        boolean readsPath = Stream.concat(scope.addedHeaders().stream(), scope.all("expires").stream())
                 .flatMap(directive -> directive.args().stream())
                 .flatMap(NginxVariables::names)
                 .anyMatch(request.server.variables::readsPath);
@@ -144,6 +143,11 @@ final class ResponseFilters {
     }
 
     private void addHeader(OutputMap route, NginxDirective header) {
+        if (header.arg(1).isEmpty() && !TextRule.TOKEN.accepts(header.arg(0))) {
+            // It only keeps the block from inheriting headers.
+            header.use();
+            return;
+        }
         String name = headerName(header);
         if (ReservedHeaders.isManaged(name)) {
             header.entry().unnecessary("Headgate manages this header itself.");
@@ -213,53 +217,50 @@ final class ResponseFilters {
         return announces;
     }
 
-    /** The directives of the headers-more module add up: those of the outer blocks apply first. */
-    private void moreHeaders(OutputMap route) {
-        scope.chain().reversed().stream()
-                .flatMap(outer -> outer.own("more_set_headers", "more_clear_headers").stream())
-                .forEach(directive -> attempt(() -> moreHeaders(route, directive)));
-    }
-
-    private void moreHeaders(OutputMap route, NginxDirective directive) {
+    private void moreHeaders(OutputMap route, HeadersMore more) {
+        NginxDirective directive = more.directive();
+        if (more.flags().stream().anyMatch(flag -> !flag.equals("-a"))
+                || more.lines().stream().anyMatch(line -> line.name().contains("*") && !line.isPrefix())) {
+            throw new UntranslatableException(directive, "Name each header in full, or by its start.");
+        }
         var match = new OutputMap();
-        List<String> lines = new ArrayList<>();
-        for (int i = 0; i < directive.args().size(); i++) {
-            String arg = directive.arg(i);
-            if (arg.equals("-s") || arg.equals("-t")) {
-                String any = WholeRegex.quote(directive.arg(++i).strip()).replaceAll("\\s+", "|");
-                OutputMap text = arg.equals("-s")
-                        ? OutputMap.of("template", "${status}").put("regex", any)
-                        : OutputMap.of("template", "${response-header.content-type}")
-                                .put("regex", "(?i)(?:" + any + ")(?:;.*)?");
-                match.add("all", OutputMap.of("text", text));
-            } else if (arg.matches("(?s)-.*|[^:]*\\*.*") && !(arg.matches("[\\w-]+\\*") && !arg.startsWith("-"))) {
-                throw new UntranslatableException(directive, "Name each header in full, or by its start.");
-            } else {
-                lines.add(arg);
-            }
+        if (!more.statuses().isEmpty()) {
+            match.add(
+                    "all",
+                    OutputMap.of("text", OutputMap.of("template", "${status}").put("regex", anyOf(more.statuses()))));
+        }
+        if (!more.types().isEmpty()) {
+            OutputMap text = OutputMap.of("template", "${response-header.content-type}")
+                    .put("regex", "(?i)(?:" + anyOf(more.types()) + ")(?:;.*)?");
+            match.add("all", OutputMap.of("text", text));
         }
         OutputMap edits = match.isEmpty() ? route.map("headers").map("response") : new OutputMap();
         directive.use();
-        for (String line : lines) {
-            if (line.matches("[\\w-]+\\*")) {
-                edits.add("remove-prefixes", line.replace("*", "").toLowerCase(Locale.ROOT));
-                continue;
-            }
-            String[] parts = line.split(":", 2);
-            String value = parts.length == 2 && directive.name().equals("more_set_headers") ? parts[1] : "";
-            if (parts.length == 1 && !TextRule.TOKEN.accepts(line.strip())) {
+        for (HeadersMore.Line line : more.lines()) {
+            NginxDirective header = more.asDirective(line);
+            if (line.isPrefix()) {
+                edits.add("remove-prefixes", line.prefix());
+            } else if (!line.hasColon() && !TextRule.TOKEN.accepts(line.name())) {
                 directive.entry().differs("As in nginx, text with a space and no colon sets no header.");
-                continue;
-            }
-            var header = new NginxDirective(
-                    directive.name(), List.of(parts[0].strip(), value), List.of(), directive.entry());
-            if (!ReservedHeaders.isManaged(headerName(header)) && !dropsHttp3Announcement(header)) {
-                replace(edits, headerName(header), headerValue(request, header));
+            } else if (!ReservedHeaders.isManaged(headerName(header)) && !dropsHttp3Announcement(header)) {
+                ValueTemplate value = headerValue(request, header);
+                if (more.flags().isEmpty()) {
+                    replace(edits, line.name(), value);
+                } else if (!value.equals(ValueTemplate.EMPTY)) {
+                    // A rule of its own keeps the other lines of that name.
+                    OutputMap rule = OutputMap.of("match", match.isEmpty() ? OutputMap.of("path", "/") : match.copy());
+                    rule.map("response").map("add").put(line.name(), value);
+                    route.map("headers").add("rules", rule);
+                }
             }
         }
         if (!match.isEmpty() && !edits.isEmpty()) {
             route.map("headers").add("rules", OutputMap.of("match", match).put("response", edits));
         }
+    }
+
+    private static String anyOf(List<String> texts) {
+        return texts.stream().map(WholeRegex::quote).collect(Collectors.joining("|"));
     }
 
     private void expires(OutputMap route, NginxDirective expires) {

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the {@code set}, {@code if}, {@code rewrite}, {@code return} and {@code break} directives of one block. */
@@ -208,7 +209,11 @@ final class RewriteScript {
         ValueTemplate value = request.expand(set, set.arg(1));
         switch (name) {
             case "args" -> request.args = value;
-            case "limit_rate" -> set.entry().unsupported("Headgate does not limit bandwidth.");
+            case "limit_rate" -> {
+                if (!set.arg(1).equals("0")) {
+                    set.entry().unsupported("Headgate does not limit bandwidth.");
+                }
+            }
             default -> request.variables.put(name, value);
         }
         return Optional.empty();
@@ -277,7 +282,7 @@ final class RewriteScript {
     }
 
     private Optional<Outcome> conditional(NginxDirective test) {
-        if (onlySets(test, set -> !request.server.translation.isRead(set.arg(0)))) {
+        if (hasNoReader(test)) {
             test.entry().unnecessary("Only directives for caching or logging read the variables that it sets.");
             test.children().forEach(NginxDirective::use);
             return Optional.empty();
@@ -339,6 +344,22 @@ final class RewriteScript {
             request.deferred = new DeferredIfs(request.deferred, test, before);
         }
         return true;
+    }
+
+    /** Whether an {@code if} only has variables and named groups that the output does not depend on. */
+    private boolean hasNoReader(NginxDirective test) {
+        List<String> variables = Stream.concat(
+                        test.children("set").stream().map(set -> set.arg(0)),
+                        test.args().stream()
+                                .flatMap(word -> NginxTranslation.NAMED_GROUP
+                                        .matcher(word)
+                                        .results())
+                                .map(group -> "$" + group.group(1)))
+                .toList();
+        return leavesSettings(test)
+                && !variables.isEmpty()
+                && variables.stream().noneMatch(request.server.translation::isRead)
+                && (!test.children().isEmpty() || test.arg(0).contains("$time_"));
     }
 
     private boolean changesNothing(NginxDirective set) {

@@ -6,31 +6,13 @@ import io.headgate.importer.output.AcceptedValues;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.proxy.template.Template;
 
-/** Keeps the values that nginx accepts and Headgate rejects out of the output. Stateless. */
+/** Fails a directive whose value nginx accepts and Headgate rejects. Stateless. */
 final class RouteValues {
     private RouteValues() {}
 
-    /** Returns whether a key of this kind accepts a value in Headgate's variables. */
-    static boolean accepts(Template.Kind kind, ValueTemplate value) {
-        if (value.isLiteral() || kind == Template.Kind.HEADER) {
-            return AcceptedValues.accepts(kind, value);
-        } else if (value.variables().anyMatch(name -> name.startsWith("map."))) {
-            // A map may supply any part of a URL, so only the characters can be tested.
-            return value.toString().matches(kind == Template.Kind.HOST ? "[^\\p{Cntrl} /]*" : "[^\\p{Cntrl} ]*");
-        }
-        // The reader percent-encodes the non-ASCII characters of a template.
-        return AcceptedValues.accepts(
-                kind,
-                new ValueTemplate(value.parts().stream()
-                        .map(part -> part instanceof ValueTemplate.Literal(var text)
-                                ? new ValueTemplate.Literal(text.replaceAll("\\P{ASCII}", "%C3%A9"))
-                                : part)
-                        .toList()));
-    }
-
     /** Returns the value, or fails the directive if a key of this kind rejects it. */
     static ValueTemplate require(NginxDirective directive, Template.Kind kind, ValueTemplate value) {
-        if (accepts(kind, value)) {
+        if (AcceptedValues.accepts(kind, value)) {
             return value;
         }
         throw rejected(

@@ -3,6 +3,7 @@ package io.headgate.importer.nginx;
 import io.headgate.configuration.filter.cgi.CgiFilterType;
 import io.headgate.importer.match.KnownText;
 import io.headgate.importer.match.RequestCondition.MethodIn;
+import io.headgate.importer.nginx.module.FancyIndex;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.nginx.syntax.NginxValues;
@@ -51,7 +52,7 @@ final class StaticContent {
                 if (status < 200 || status > 599) {
                     throw new UntranslatableException(tryFiles, "Headgate responds with statuses from 200 to 599.");
                 }
-                return status;
+                return status == 444 ? new LocationTranslator(request).dropTarget() : status;
             }
             return new LocationTranslator(request).target(tryFiles, last);
         } catch (UntranslatableException e) {
@@ -217,8 +218,7 @@ final class StaticContent {
 
     private void addListing(OutputMap files) {
         if (scope.isOn("fancyindex")) {
-            scope.use("fancyindex").ifPresent(it -> it.entry().differs("A listing has Headgate's own layout."));
-            files.put("listing", true);
+            addFancyListing(files, scope.find("fancyindex").orElseThrow());
         } else if (scope.isOn("autoindex") && !files.has("no-index")) {
             String format = scope.value("autoindex_format", "html");
             if (format.matches("html|json")) {
@@ -227,6 +227,23 @@ final class StaticContent {
                 scope.use("autoindex_format").ifPresent(it -> it.entry().unsupported("A listing is HTML or JSON."));
             }
         }
+    }
+
+    private void addFancyListing(OutputMap files, NginxDirective fancyIndex) {
+        fancyIndex.entry().differs("A listing has Headgate's own layout.");
+        List<?> indexes = files.get("index") instanceof List<?> list ? list : List.of("index.html");
+        FancyIndex.ignoredNames(scope, indexes).ifPresent(names -> {
+            // An ignored file can still be downloaded, so only the route for directories hides it.
+            if (names.isEmpty()
+                    || request.copy(request.branches)
+                            .search(
+                                    fancyIndex,
+                                    request.server.translation.regex(fancyIndex, "/$", false),
+                                    request.uri)) {
+                files.put("listing", true);
+                names.forEach(name -> files.add("hide", name));
+            }
+        });
     }
 
     /** nginx redirects to the index internally. That matters only if another route may be selected for it. */

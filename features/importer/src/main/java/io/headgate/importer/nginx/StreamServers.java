@@ -5,6 +5,7 @@ import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.nginx.syntax.NginxValues;
 import io.headgate.importer.output.OutputMap;
+import io.headgate.importer.output.ValueTemplate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -129,8 +130,10 @@ final class StreamServers {
                 .put("protocol", socket.protocol())
                 .source(server.block().entry());
         boolean isTls = listens.stream().anyMatch(listen -> listen.args().contains("ssl"));
-        String destination = pass.arg(0)
-                .replace("$server_port", String.valueOf(socket.address().port()));
+        String destination = withFixedVariables(
+                server,
+                pass.arg(0)
+                        .replace("$server_port", String.valueOf(socket.address().port())));
         if (destination.contains("$")) {
             byServerName(server, pass, listener, isTls);
         } else {
@@ -141,6 +144,9 @@ final class StreamServers {
         }
         listener.map("access").putAll(NginxAccess.ofStream(server));
         NginxListeners.Address.reportIpv4Clients(listens);
+        server.all("limit_conn")
+                .forEach(limit ->
+                        limit.entry().unsupported("Set limits.connections, which counts all clients together."));
         server.all("access_log").stream()
                 .filter(log -> !log.use().arg(0).equals("off"))
                 .forEach(log -> log.entry().differs("Headgate counts TCP and UDP sessions, but does not log them."));
@@ -156,6 +162,24 @@ final class StreamServers {
         } else {
             addByName(server, listener, first);
         }
+    }
+
+    /** Fills in the variables with one value, which configurations use to make nginx resolve a name at run time. */
+    private String withFixedVariables(NginxScope server, String text) {
+        ValueTemplate value = NginxVariables.replace(
+                text,
+                name -> server.own("set").reversed().stream()
+                        .filter(set -> set.arg(0).equalsIgnoreCase("$" + name))
+                        .findFirst()
+                        .map(set -> set.use().arg(1))
+                        .or(() -> translation
+                                .table(name.toLowerCase(Locale.ROOT))
+                                .filter(map -> map.children().size() == 1
+                                        && map.children("default").size() == 1)
+                                .map(map -> map.use().children().getFirst().arg(0)))
+                        .map(ValueTemplate::literal)
+                        .orElse(ValueTemplate.variable(name)));
+        return value.isLiteral() ? value.text() : text;
     }
 
     /** Adds a further server of a socket to the listener of its default server. */
@@ -223,7 +247,7 @@ final class StreamServers {
             settings.put("proxy-protocol", server.value("proxy_protocol", "on").equals("v2") ? "v2" : "v1");
         }
         if (server.isOn("proxy_ssl")) {
-            settings.put("tls", translation.pools.tls(server, "proxy", pass, destination));
+            settings.put("tls", translation.pools.tls(server, "proxy", pass, destination, Map.of()));
         }
         return translation.pools.pool(pass, destination, 0, settings).name();
     }

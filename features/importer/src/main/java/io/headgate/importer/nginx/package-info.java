@@ -24,6 +24,7 @@
  *
  * <p>To translate one more directive, read it in the class of its step, and list it as handled in {@code
  * DirectiveCatalog}. A directive that the catalog does not know may restrict access, so its block denies every request.
+ * The exceptions are those that {@code InertDirectives} finds to have no effect.
  */
 @NullMarked
 package io.headgate.importer.nginx;

@@ -25,8 +25,18 @@ public final class AcceptedValues {
         if (value.isLiteral()) {
             return TemplateConfig.read(scalar(value.text()), kind, /* match= */ null) != null;
         }
+        boolean isUrl = kind != Template.Kind.HEADER && kind != Template.Kind.TEXT;
+        boolean isHost = kind == Template.Kind.HOST;
+        if (isUrl
+                && value.variables().anyMatch(name -> name.startsWith("map."))
+                && (isHost || kind == Template.Kind.LOCATION || value.toString().startsWith("${map."))) {
+            // A map may supply any part of the URL, so only the characters can be tested.
+            return value.toString().matches(isHost ? "[^\\p{Cntrl} /]*" : "[^\\p{Cntrl} ]*");
+        }
         String text = value.replace(name -> ValueTemplate.variable(name.startsWith("map.") ? "host" : name))
                 .toString();
+        // The reader percent-encodes the non-ASCII characters of a URL.
+        text = isUrl ? text.replaceAll("\\P{ASCII}", "%C3%A9") : text;
         try {
             Template _ = Template.parse(text, kind);
             return text.length() <= TextRule.FIELD_VALUE.maxLength();

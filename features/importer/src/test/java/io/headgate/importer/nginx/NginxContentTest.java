@@ -2,7 +2,6 @@ package io.headgate.importer.nginx;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.importer.ImportResult;
 import io.headgate.importer.source.Finding;
 import io.headgate.importer.source.Verdict;
 import java.io.IOException;
@@ -10,48 +9,28 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the form of the output, and the reports, for the directives that generate and edit responses. */
-final class NginxContentTest {
-    private static final String PASS = "proxy_pass http://10.0.0.1:9000;";
+final class NginxContentTest extends NginxImportFixture {
     private static final String THREE_DIRECTORIES =
             "root /srv; add_header X-Frame-Options DENY; location /a/ {} location /b/ {} location / {}";
 
-    @TempDir
-    private Path directory = Path.of("");
-
-    private ImportResult imported(String text) throws IOException {
-        ImportResult result =
-                ImportResult.of(new NginxImporter(), Files.writeString(directory.resolve("nginx.conf"), text));
-        assertThat(result.isValid())
-                .as("%s%n%s", result.problems(), result.yaml())
-                .isTrue();
-        return result;
-    }
-
     /** Returns the output for a server on one line, without comments. */
     private String output(String server) throws IOException {
-        return imported("server { " + server + " }")
-                .yaml()
-                .replaceAll("(?m)(^ *|  )#.*", "")
-                .replaceAll("\\s+", " ");
+        return output(imported("server { " + server + " }"));
     }
 
-    private List<String> reported(String server, Verdict verdict) throws IOException {
-        return imported("server { " + server + " }").findings().stream()
-                .filter(finding -> finding.verdict() == verdict)
-                .map(Finding::directive)
-                .toList();
+    private List<String> reportedInServer(String server, Verdict verdict) throws IOException {
+        return reported("server { " + server + " }", verdict);
     }
 
     @Test
     void aScriptNameThatNginxDoesNotSendIsReported() throws IOException {
         String php = "root /srv; location ~ \\.php$ { include %s; fastcgi_pass unix:/run/php.sock; }";
 
-        assertThat(reported(php.formatted("fastcgi_params"), Verdict.DIFFERS))
+        assertThat(reportedInServer(php.formatted("fastcgi_params"), Verdict.DIFFERS))
                 .contains("fastcgi_pass unix:/run/php.sock");
-        assertThat(reported(php.formatted("fastcgi.conf"), Verdict.DIFFERS))
+        assertThat(reportedInServer(php.formatted("fastcgi.conf"), Verdict.DIFFERS))
                 .doesNotContain("fastcgi_pass unix:/run/php.sock");
     }
 
@@ -128,15 +107,15 @@ final class NginxContentTest {
                         more_set_headers 'X-A: outer' 'X-B: kept' 'X-C: cleared';
                         location / { more_set_headers 'X-A: inner'; more_clear_headers X-C; return 204; }
                         """)).contains("set: { x-a: inner, x-b: kept }", "remove: [x-c]");
-        assertThat(reported("more_set_headers -a 'X-A: 1';", Verdict.UNSUPPORTED))
+        assertThat(reportedInServer("more_clear_headers 'X-*-A';", Verdict.UNSUPPORTED))
                 .hasSize(1);
     }
 
     @Test
     void cacheSettingsMatterOnlyWithACache() throws IOException {
         String location = "location / { proxy_cache_bypass $http_upgrade; " + PASS + " }";
-        assertThat(reported(location, Verdict.UNSUPPORTED)).isEmpty();
-        assertThat(reported("proxy_cache pages; " + location, Verdict.UNSUPPORTED))
+        assertThat(reportedInServer(location, Verdict.UNSUPPORTED)).isEmpty();
+        assertThat(reportedInServer("proxy_cache pages; " + location, Verdict.UNSUPPORTED))
                 .hasSize(2);
     }
 
@@ -144,7 +123,7 @@ final class NginxContentTest {
     void aRegularExpressionForAPrefixRewritesLocations() throws IOException {
         assertThat(output("location / { proxy_redirect ~^/old(/.*)$ /new$1; " + PASS + " }"))
                 .contains("{ from: /old/, to: /new/ }");
-        assertThat(reported("location / { proxy_redirect ~^/(.*)$ /$1/x; " + PASS + " }", Verdict.UNSUPPORTED))
+        assertThat(reportedInServer("location / { proxy_redirect ~^/(.*)$ /$1/x; " + PASS + " }", Verdict.UNSUPPORTED))
                 .isEmpty();
     }
 
@@ -166,7 +145,7 @@ final class NginxContentTest {
 
     @Test
     void requestsThatOnlyNginxWouldSendAreReported() throws IOException {
-        assertThat(reported("""
+        assertThat(reportedInServer("""
                         location /api { proxy_pass http://10.0.0.1/; proxy_set_header Upgrade websocket; }
                         location /app/ { proxy_pass http://10.0.0.2/; proxy_set_header Upgrade $http_upgrade; }
                         """, Verdict.DIFFERS))

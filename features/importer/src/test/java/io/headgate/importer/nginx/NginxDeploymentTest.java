@@ -2,49 +2,17 @@ package io.headgate.importer.nginx;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.importer.ImportResult;
-import io.headgate.importer.source.Finding;
 import io.headgate.importer.source.Verdict;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the client's address behind a proxy, health checks, and rarer forms of common directives. */
-final class NginxDeploymentTest {
-    private static final String PASS = "proxy_pass http://10.0.0.1:9000;";
+final class NginxDeploymentTest extends NginxImportFixture {
     private static final String BEHIND_CDN = "set_real_ip_from 10.0.0.5; real_ip_header CF-Connecting-IP;";
-
-    @TempDir
-    private Path directory = Path.of("");
-
-    private ImportResult imported(String text) throws IOException {
-        ImportResult result =
-                ImportResult.of(new NginxImporter(), Files.writeString(directory.resolve("nginx.conf"), text));
-        assertThat(result.isValid())
-                .as("%s%n%s", result.problems(), result.yaml())
-                .isTrue();
-        return result;
-    }
-
-    /** Returns the output of a complete import on one line, without comments, quotes and commas. */
-    private String output(String text) throws IOException {
-        ImportResult result = imported(text);
-        assertThat(result.findings()).noneMatch(finding -> finding.verdict().compareTo(Verdict.DIFFERS) > 0);
-        return result.yaml().replaceAll("(?m)(^ *|  )#.*|\\{ | }|[,\"]", "").replaceAll("\\s+", " ");
-    }
-
-    private List<String> reported(String text, Verdict verdict) throws IOException {
-        return imported(text).findings().stream()
-                .filter(finding -> finding.verdict() == verdict)
-                .map(Finding::directive)
-                .toList();
-    }
 
     @Test
     void http3BesideTlsOnTcpIsADifferenceAndIsNotAnnounced() throws IOException {
@@ -54,7 +22,7 @@ final class NginxDeploymentTest {
                   add_header Alt-Svc 'h3=":443"'; add_header X-A b; return 204;
                 }""";
 
-        assertThat(output(source.formatted(443))).contains("x-a: b").doesNotContain("alt-svc");
+        assertThat(completeOutput(source.formatted(443))).contains("x-a: b").doesNotContain("alt-svc");
         assertThat(reported(source.formatted(443), Verdict.DIFFERS)).contains("listen 443 quic");
         assertThat(reported(source.formatted(8443), Verdict.UNSUPPORTED)).containsExactly("listen 443 quic");
     }
@@ -71,14 +39,14 @@ final class NginxDeploymentTest {
                   location / { return 204; }
                 }""";
 
-        assertThat(output(source.formatted("$http_user_agent")))
+        assertThat(completeOutput(source.formatted("$http_user_agent")))
                 .contains("if: template: ${map.logged}", "probe: 0", "template: shop ${status}");
         assertThat(reported(source.formatted("$arg_a"), Verdict.UNSUPPORTED)).hasSize(1);
     }
 
     @Test
     void theCharsetOfFilesDoesNotMatterToAServerWithoutBodies() throws IOException {
-        assertThat(output("server { charset utf-8; source_charset utf-8; return 301 /; }"))
+        assertThat(completeOutput("server { charset utf-8; source_charset utf-8; return 301 /; }"))
                 .contains("redirect:");
     }
 
@@ -86,13 +54,14 @@ final class NginxDeploymentTest {
     void aTrustedProxyDoesNotChooseTheHostOfARedirect() throws IOException {
         String redirect = "return 301 https://$host$request_uri; }";
 
-        assertThat(output("server { " + BEHIND_CDN + redirect)).contains("forwarded-headers: [x-forwarded-for]");
-        assertThat(output("server { " + redirect)).doesNotContain("forwarded-headers");
+        assertThat(completeOutput("server { " + BEHIND_CDN + redirect))
+                .contains("forwarded-headers: [x-forwarded-for]");
+        assertThat(completeOutput("server { " + redirect)).doesNotContain("forwarded-headers");
     }
 
     @Test
     void anAddressFromAnotherHeaderReachesLimitsLogsAndScripts() throws IOException {
-        String output = output(BEHIND_CDN + """
+        String output = completeOutput(BEHIND_CDN + """
                 limit_req_zone $binary_remote_addr zone=each:1m rate=1r/s;
                 root /srv;
                 location ~ \\.php$ { limit_req zone=each; include fastcgi.conf; fastcgi_pass unix:/run/php.sock; }
@@ -113,7 +82,7 @@ final class NginxDeploymentTest {
     })
     void onlyTheLastForwardedAddressCountsWhereAClientCouldGainFromAnother(String proxies, String more, boolean hasMap)
             throws IOException {
-        String output = output("set_real_ip_from %s; real_ip_header X-Forwarded-For; %s location / { %s }"
+        String output = completeOutput("set_real_ip_from %s; real_ip_header X-Forwarded-For; %s location / { %s }"
                 .formatted(proxies, more, PASS));
 
         assertThat(output.contains("${map.remote-addr}")).isEqualTo(hasMap);
@@ -121,7 +90,7 @@ final class NginxDeploymentTest {
 
     @Test
     void aHealthCheckAppliesToEveryPoolOfItsUpstream() throws IOException {
-        String output = output("""
+        String output = completeOutput("""
                 upstream app { zone app 64k; server 10.0.0.1:80 slow_start=30s; server 10.0.0.2:80; }
                 match alive { status ! 301-303 400-599; body ~ "all fine"; }
                 server {
@@ -139,7 +108,7 @@ final class NginxDeploymentTest {
     @ParameterizedTest
     @CsvSource({"'', tcp: true", "match=ping, tcp: send: PING expect: PONG", "udp, reply: false"})
     void aStreamServerHasAHealthCheckToo(String options, String expected) throws IOException {
-        assertThat(output("""
+        assertThat(completeOutput("""
                         stream {
                             upstream db { server 10.0.0.1:6379; }
                             match ping { send PING; expect ~ PONG; }
@@ -185,7 +154,7 @@ final class NginxDeploymentTest {
             error_page 495 496 497 /tls.html; return 204;           | status: 204
             """)
     void rarerFormsAreTranslated(String directives, String expected) throws IOException {
-        assertThat(output("""
+        assertThat(completeOutput("""
                         geo $binary_remote_addr $binary { default same; 10.0.0.0/8 other; }
                         geo $outside { default 1; 10.0.0.0/8 0; }
                         map $outside $outsider { 0 ""; 1 $binary_remote_addr; }
@@ -197,7 +166,7 @@ final class NginxDeploymentTest {
 
     @Test
     void theHostOfAServerWithExactNamesIsFixedText() throws IOException {
-        assertThat(output("""
+        assertThat(completeOutput("""
                         server { return 444; }
                         server { server_name a.example b.example;
                             location / { proxy_pass http://$host:81; }
@@ -208,7 +177,7 @@ final class NginxDeploymentTest {
 
     @Test
     void aUserHeaderIsRemovedWhereAuthenticationIsOff() throws IOException {
-        assertThat(output("""
+        assertThat(completeOutput("""
                         auth_basic staff; auth_basic_user_file users; proxy_set_header X-User $remote_user;
                         location / { %s }
                         location /open { auth_basic off; %s }
@@ -223,7 +192,7 @@ final class NginxDeploymentTest {
         "https://${server_name}:444$request_uri, status: 302 port: 444"
     })
     void clearTextOnATlsPortIsRedirected(String page, String expected) throws IOException {
-        assertThat(output("server { listen 8443 ssl; root /srv; error_page 497 " + page + "; }"))
+        assertThat(completeOutput("server { listen 8443 ssl; root /srv; error_page 497 " + page + "; }"))
                 .contains("redirect-to-https: " + expected);
     }
 
@@ -239,7 +208,7 @@ final class NginxDeploymentTest {
                 server { server_name "~^www\\.(?<domain>.*example\\.org)$"; return 301 https://$domain$request_uri; }
                 """;
 
-        assertThat(output(source)).containsSubsequence("https://${map.domain}${uri}", "status: 400");
+        assertThat(completeOutput(source)).containsSubsequence("https://${map.domain}${uri}", "status: 400");
         assertThat(reported(source, Verdict.DIFFERS)).contains("return 301 https://$domain$request_uri");
     }
 
@@ -266,7 +235,7 @@ final class NginxDeploymentTest {
             location /a/../b { return 410; } return 204;                             | status: 204
             """)
     void oddValuesAreTranslated(String directives, String expected) throws IOException {
-        assertThat(output("location /a/ { " + directives + " }")).contains(expected);
+        assertThat(completeOutput("location /a/ { " + directives + " }")).contains(expected);
     }
 
     @ParameterizedTest
@@ -290,7 +259,7 @@ final class NginxDeploymentTest {
     void aMapMayHaveALongKey() throws IOException {
         String key = "k".repeat(2_000);
 
-        assertThat(output("map $http_a $m { " + key + " 1; } server { return 200 $m; }"))
+        assertThat(completeOutput("map $http_a $m { " + key + " 1; } server { return 200 $m; }"))
                 .contains("? " + key + " : ");
     }
 
@@ -310,7 +279,8 @@ final class NginxDeploymentTest {
 
     @Test
     void anIpv6AddressHasItsOwnListenerBesideAllIpv4Addresses() throws IOException {
-        assertThat(output("server { listen 80; return 401; } server { listen [::1]:80; location / { " + PASS + " } }"))
+        assertThat(completeOutput(
+                        "server { listen 80; return 401; } server { listen [::1]:80; location / { " + PASS + " } }"))
                 .contains("bind: ipv4:80", "bind: [::1]:80", "pool:");
     }
 }

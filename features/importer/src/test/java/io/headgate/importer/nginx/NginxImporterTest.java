@@ -4,55 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.headgate.importer.ImportResult;
-import io.headgate.importer.source.Finding;
-import io.headgate.importer.source.Ledger;
 import io.headgate.importer.source.SourceException;
 import io.headgate.importer.source.Verdict;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what a comparison with a running nginx cannot show: reports, denials, includes, timeouts and limits. */
-final class NginxImporterTest {
-    private static final String PASS = "proxy_pass http://10.0.0.1:9000;";
+final class NginxImporterTest extends NginxImportFixture {
     private static final String DENIAL = "access: { deny: [all] }";
-
-    @TempDir
-    private Path directory = Path.of("");
-
-    private Path write(String name, String text) throws IOException {
-        Path file = directory.resolve(name);
-        Files.createDirectories(file.resolveSibling(""));
-        return Files.writeString(file, text);
-    }
-
-    /** Imports a file, and checks what must hold for every import. */
-    private static ImportResult imported(Path file) {
-        ImportResult result = ImportResult.of(new NginxImporter(), file);
-        assertThat(result.isValid())
-                .as("%s%n%s", result.problems(), result.yaml())
-                .isTrue();
-        assertThat(result.findings()).extracting(Finding::message).doesNotContain(Ledger.OVERLOOKED);
-        return result;
-    }
-
-    private ImportResult imported(String text) throws IOException {
-        return imported(write("nginx.conf", text));
-    }
-
-    /** Returns the output on one line, without comments. */
-    private static String output(ImportResult result) {
-        return result.yaml().replaceAll("(?m)(^ *|  )#.*", "").replaceAll("\\s+", " ");
-    }
 
     /** Returns the route whose comment names a location. */
     private static String route(ImportResult result, String location) {
@@ -60,13 +26,6 @@ final class NginxImporterTest {
                 .filter(route -> route.matches("(?s) .*: location " + location + "([;\n].*)?"))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError(result.yaml()));
-    }
-
-    private static List<String> reported(ImportResult result, Verdict verdict) {
-        return result.findings().stream()
-                .filter(finding -> finding.verdict() == verdict)
-                .map(Finding::directive)
-                .toList();
     }
 
     @Test
@@ -108,12 +67,11 @@ final class NginxImporterTest {
             strings = {
                 "auth_basic staff;",
                 "auth_request /check;",
-                "secure_link $arg_md5;",
                 "access_by_lua_block { if x then print(\"}\") end -- }\n }",
                 "a_module_that_nobody_knows on;",
                 "include missing.conf;",
                 "include missing/*.conf;",
-                "more_clear_input_headers X-User;",
+                "more_clear_input_headers Cookie;",
                 "if ($time_local !~ Mon) { return 200 away; }",
                 "deny intranet.example.com;",
                 "if ($arg_a$request_id ~ secret) { return 403; }",
@@ -320,10 +278,10 @@ final class NginxImporterTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "return 403;",
-                "if ($http_x_a) { return 403; }",
+                "rewrite ^ /other last;",
+                "if ($connection) { return 403; }",
                 "proxy_method POST;",
-                "proxy_set_header X-Session $ssl_session_id;",
+                "proxy_set_header X-Session $connection;",
                 "access_by_lua_file check.lua;"
             })
     void anAuthRequestThatCannotBeRepeatedExactlyDeniesItsRoute(String directive) throws IOException {

@@ -3,46 +3,17 @@ package io.headgate.importer.nginx;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.importer.ImportResult;
-import io.headgate.importer.source.Finding;
 import io.headgate.importer.source.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the form of maps and the findings about them. The comparison with nginx tests their values. */
-final class NginxMapsTest {
-    private static final String PASS = "proxy_pass http://10.0.0.1:9000;";
-
-    @TempDir
-    private Path directory = Path.of("");
-
-    private ImportResult imported(String text) throws IOException {
-        ImportResult result =
-                ImportResult.of(new NginxImporter(), Files.writeString(directory.resolve("nginx.conf"), text));
-        assertThat(result.isValid())
-                .as("%s%n%s", result.problems(), result.yaml())
-                .isTrue();
-        return result;
-    }
-
-    /** Returns the output on one line, without comments. */
-    private static String output(ImportResult result) {
-        return result.yaml().replaceAll("(?m)(^ *|  )#.*", "").replaceAll("\\s+", " ");
-    }
-
-    private static List<String> reported(ImportResult result, Verdict verdict) {
-        return result.findings().stream()
-                .filter(finding -> finding.verdict() == verdict)
-                .map(Finding::directive)
-                .toList();
-    }
+final class NginxMapsTest extends NginxImportFixture {
 
     private static String repeated(int count, String text) {
         return IntStream.range(0, count)

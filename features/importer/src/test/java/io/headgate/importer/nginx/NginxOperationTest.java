@@ -8,44 +8,20 @@ import io.headgate.importer.source.Finding;
 import io.headgate.importer.source.SourceException;
 import io.headgate.importer.source.Verdict;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the settings that single requests do not show: buffering, logs, connections, and TCP listeners. */
-final class NginxOperationTest {
-    private static final String PASS = "proxy_pass http://10.0.0.1:9000;";
-
-    @TempDir
-    private Path directory = Path.of("");
-
-    private ImportResult imported(String text) throws IOException {
-        ImportResult result =
-                ImportResult.of(new NginxImporter(), Files.writeString(directory.resolve("nginx.conf"), text));
-        assertThat(result.isValid())
-                .as("%s%n%s", result.problems(), result.yaml())
-                .isTrue();
-        return result;
-    }
+final class NginxOperationTest extends NginxImportFixture {
 
     /** Returns the output on one line, without comments, braces and commas. */
     private String output(String text) throws IOException {
         return imported(text).yaml().replaceAll("(?m)(^ *|  )#.*|\\{ | }|,", "").replaceAll("\\s+", " ");
-    }
-
-    private List<String> reported(String text, Verdict verdict) throws IOException {
-        return imported(text).findings().stream()
-                .filter(finding -> finding.verdict() == verdict)
-                .map(Finding::directive)
-                .toList();
     }
 
     @ParameterizedTest

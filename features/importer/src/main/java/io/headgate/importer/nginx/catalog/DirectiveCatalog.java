@@ -4,10 +4,12 @@ import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.source.Ledger;
 import io.headgate.importer.source.SourceFiles;
 import io.headgate.importer.source.Verdict;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The directives that the importer knows, and its verdict on those that the translation does not read. A directive is
@@ -48,11 +50,14 @@ public final class DirectiveCatalog {
                     fancyindex stub_status underscores_in_headers ignore_invalid_headers max_headers sticky
                     http2_max_concurrent_streams proxy_ssl resolver ssl_alpn ssl_handshake_timeout
                     empty_gif health_check health_check_timeout match source_charset
+                    fair check check_http_send check_http_expect_alive consistent_hash echo echo_flush
+                    fancyindex_ignore more_set_input_headers more_clear_input_headers check_status
+                    vhost_traffic_status_display vhost_traffic_status_display_format add_header_inherit
                     """),
             unnecessary("Headgate manages its own threads, and the service manager its process.", """
                     pid daemon master_process worker_* events use multi_accept accept_mutex* lock_file env
                     thread_pool timer_resolution pcre_jit working_directory load_module debug_* ssl_engine epoll_events
-                    kqueue_* ssl_object_cache_inheritable
+                    kqueue_* ssl_object_cache_inheritable google_perftools_profiles stall_threshold
                     """),
             unnecessary("The service manager sets the user. Give it the same access to files and sockets.", "user"),
             unnecessary("Headgate sizes its own buffers, and tunes its sockets.", """
@@ -61,11 +66,12 @@ public final class DirectiveCatalog {
                     *_hash_max_size *_hash_bucket_size *_pool_size client_body_in_* lingering_* *send_lowat
                     reset_timedout_connection open_file_cache* *_socket_keepalive brotli_window gzip_window gzip_hash
                     zone preread_* proxy_protocol_timeout proxy_half_close gzip_no_buffer postpone_gzipping
-                    *_socket_rcvbuf *_socket_sndbuf client_body_early_read
+                    *_socket_rcvbuf *_socket_sndbuf client_body_early_read ssl_dyn_rec_*
+                    check_shm_size upstream_fair_shm_size
                     """),
             unnecessary("Current versions of nginx ignore it too, or it only sizes a buffer.", "http2_* spdy_*"),
             unnecessary("Headgate keeps connections open and reuses them by default.", """
-                    keepalive keepalive_* fastcgi_keep_conn ntlm
+                    keepalive keepalive_* fastcgi_keep_conn ntlm check_keepalive_requests
                     """),
             unnecessary("The timeouts for the response and the client cover it.", "*_send_timeout resolver_timeout"),
             unnecessary("Headgate keeps certificates and TLS sessions in memory by default.", """
@@ -74,13 +80,13 @@ public final class DirectiveCatalog {
                     """),
             unnecessary("It only adjusts ssl_stapling.", "ssl_stapling_*"),
             unnecessary("It only adjusts nginx's own logging.", """
-                    log_not_found rewrite_log *_log_level uninitialized_variable_warn open_log_file_cache
+                    log_not_found rewrite_log *_log_level uninitialized_variable_warn open_log_file_cache error_log_tag
                     """),
             unnecessary("It concerns only browsers that have no TLS 1.2.", """
                     msie_padding ancient_browser* modern_browser*
                     """),
             unsupported("Headgate has no response cache. Every request reaches the endpoint.", """
-                    *_cache *_cache_* *_no_cache *_store *_store_access slice
+                    *_cache *_cache_* *_no_cache *_store *_store_access slice srcache_* cache_purge_*
                     """),
             unsupported("Headgate does not limit bandwidth.", """
                     limit_rate limit_rate_after *_limit_rate proxy_upload_rate proxy_download_rate
@@ -88,15 +94,18 @@ public final class DirectiveCatalog {
             unsupported("Headgate does not edit bodies. Do that in the application.", """
                     sub_filter* subs_filter* ssi ssi_* add_before_body add_after_body addition_types xslt_* gunzip
                     override_charset charset_map image_filter* mp4 mp4_* flv *_force_ranges
+                    length_hiding* hls hls_* f4f xml_entities
                     """),
             unsupported("Headgate does not write files. Use a WebDAV server.", """
                     dav_* create_full_put_path min_delete_depth
                     """),
             unnecessary("It only adjusts listen with quic.", "http3* quic_*"),
             unnecessary("Headgate counts the requests of every host and route.", """
-                    status_zone vhost_traffic_status_(zone|filter*|histogram_buckets|dump)
+                    status_zone vhost_traffic_status(_(zone|filter*|histogram_buckets|dump|bypass_*|average_method))?
                     """),
-            unsupported("Use the status and metrics of Headgate's admin listener.", "vhost_traffic_status*"),
+            unsupported(
+                    "Use the status and metrics of Headgate's admin listener.",
+                    "vhost_traffic_status* api upstream_conf"),
             unsupported("Run the application in a server of its own, and forward to it.", "passenger_(?!enabled)*"),
             unsupported("Headgate does not add trailers. Use headers.response.", "add_trailer add_trailer_inherit"),
             unsupported("Write a jwt authenticator.", "auth_jwt_*"),
@@ -112,43 +121,12 @@ public final class DirectiveCatalog {
                     """),
             unsupported("Headgate has no equivalent.", """
                     mail scgi_* memcached_* userid* *_bind uwsgi_modifier* fastcgi_catch_stderr
-                    mirror_request_body auth_delay secure_link_md5 otel_* opentracing* early_hints add_header_inherit
+                    mirror_request_body auth_delay secure_link_md5 otel_* opentracing* early_hints
                     *_pass_trailers upload_progress* track_uploads report_uploads pagespeed random_index
                     post_action uwsgi_string ssl_ech_file
+                    rtmp rtmp_* echo_* ssl_ct ssl_ct_* *ssl_key_log session_log* zstd_dict_file state queue
+                    fancyindex_hide_symlinks
                     """));
-
-    /** A feature that Headgate lacks, with the settings that do nothing until another directive uses it. */
-    private record Feature(Pattern settings, Predicate<NginxDirective> isTurnedOnBy, String reason) {
-        Feature(String settings, String switches, String reason) {
-            this(pattern(settings), isOn(pattern(switches)), reason);
-        }
-
-        private static Predicate<NginxDirective> isOn(Pattern names) {
-            return it -> names.matcher(it.name()).matches() && !it.args().contains("off");
-        }
-    }
-
-    private static final List<Feature> FEATURES = List.of(
-            new Feature(
-                    "(proxy|fastcgi|uwsgi)_(no_cache|cache|cache_(?!purge)*)",
-                    "(proxy|fastcgi|uwsgi)_cache",
-                    "no block turns a cache on"),
-            new Feature("*_temp_path", "*_pass", "no request is forwarded"),
-            new Feature("fastcgi_temp_path", "fastcgi_pass", "no block has a fastcgi_pass"),
-            new Feature("uwsgi_temp_path", "uwsgi_pass", "no block has a uwsgi_pass"),
-            new Feature("ssi_*", "ssi", "no block turns ssi on"),
-            new Feature("sub_filter_*", "sub_filter", "no block has a sub_filter"),
-            new Feature("mp4_*", "mp4", "no block has mp4"),
-            new Feature("limit_rate_after", "limit_rate", "no block has a limit_rate"),
-            new Feature("dav_access create_full_put_path min_delete_depth", "dav_methods", "WebDAV is off"),
-            new Feature("charset_map", "(source|override)_charset", "no response is converted"),
-            new Feature("passenger_(?!enabled)*", "passenger_enabled", "no block turns Passenger on"),
-            new Feature("lua_*", "*_by_lua*", "no block has a script"),
-            new Feature(
-                    pattern("geoip_*"),
-                    it -> it.args().stream().anyMatch(arg -> arg.contains("geoip_"))
-                            || it.name().equals("geoip2"),
-                    "no directive reads its variables"));
 
     /** Common directives by the number of arguments that they take at most. */
     private static final List<Pattern> MOST_ARGUMENTS = List.of(
@@ -166,7 +144,7 @@ public final class DirectiveCatalog {
 
     private DirectiveCatalog() {}
 
-    private static Pattern pattern(String names) {
+    static Pattern pattern(String names) {
         return Pattern.compile(names.strip().replace("*", ".*").replaceAll("\\s+", "|"));
     }
 
@@ -186,7 +164,8 @@ public final class DirectiveCatalog {
 
     /** Whether the importer knows that a directive does not restrict access, or translates the restriction. */
     public static boolean knows(NginxDirective directive) {
-        return group(directive.name()).isPresent()
+        return directive.isInert()
+                || group(directive.name()).isPresent()
                 || FixedSettings.of(directive.name()).isPresent();
     }
 
@@ -230,20 +209,31 @@ public final class DirectiveCatalog {
 
     /** Gives a verdict to each directive in a block that the translation has left without one. */
     public static void settle(NginxDirective block) {
-        List<NginxDirective> all = block.descendants().toList();
-        for (Feature feature : FEATURES) {
-            List<NginxDirective> settings = all.stream()
-                    .filter(it -> feature.settings().matcher(it.name()).matches())
-                    .toList();
-            if (!settings.isEmpty() && all.stream().noneMatch(feature.isTurnedOnBy())) {
-                settings.forEach(it -> it.entry().unnecessary("It has no effect, because " + feature.reason() + "."));
-            }
-        }
-        settleChildren(block);
+        Set<String> subrequests = block.descendants()
+                .filter(it -> it.name().matches("mirror|post_action|auth_request|add_(before|after)_body"))
+                .map(NginxDirective::lastArg)
+                .collect(Collectors.toSet());
+        List<NginxDirective> unreached = new ArrayList<>();
+        settleChildren(block, subrequests, unreached);
+        // This comes last, because a file that is included twice has one entry for both places.
+        unreached.forEach(it -> it.markInert(UNUSED));
     }
 
-    private static void settleChildren(NginxDirective block) {
+    /** @param subrequests the paths that nginx requests itself, whose locations the translation may not have entered */
+    private static void settleChildren(NginxDirective block, Set<String> subrequests, List<NginxDirective> unreached) {
         for (NginxDirective directive : block.children()) {
+            boolean isUnreached = !directive.entry().hasVerdict()
+                    && !block.entry().isUntranslated()
+                    && directive.name().matches("upstream|location")
+                    && !subrequests.contains(directive.lastArg())
+                    && directive
+                            .descendants()
+                            .noneMatch(it ->
+                                    it.name().equals("location") && it.entry().hasVerdict());
+            if (isUnreached) {
+                unreached.add(directive);
+                continue;
+            }
             if (!directive.entry().hasVerdict()) {
                 settle(directive, block.entry().isUntranslated());
             }
@@ -253,14 +243,14 @@ public final class DirectiveCatalog {
                         .filter(setting -> !setting.entry().hasVerdict())
                         .forEach(setting -> setting.entry().unnecessary(UNUSED));
             }
-            settleChildren(directive);
+            settleChildren(directive, subrequests, unreached);
         }
     }
 
     /** Returns the argument with which a directive that Headgate lacks changes nothing. */
     private static String neutralValue(String name) {
         return switch (name) {
-            case "mirror_request_body", "add_header_inherit" -> "on";
+            case "mirror_request_body" -> "on";
             case "auth_delay" -> "0s";
             default -> name.matches(".*_rate|uwsgi_modifier.") ? "0" : "off";
         };

@@ -86,7 +86,7 @@ final class FixedSettings {
             new FixedSetting("disable_symlinks", "off", "Headgate follows links that stay within the root."),
             new FixedSetting("autoindex_exact_size", "on", "A listing has sizes in bytes."),
             new FixedSetting("autoindex_localtime", "off", "A listing has times in UTC."),
-            new FixedSetting("fancyindex_(?!ignore|hide).*", NEVER, "A listing has Headgate's own layout."));
+            new FixedSetting("fancyindex_(?!ignore|hide_symlinks).*", NEVER, "A listing has Headgate's own layout."));
 
     private FixedSettings() {}
 

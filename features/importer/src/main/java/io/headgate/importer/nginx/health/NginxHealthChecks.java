@@ -59,27 +59,35 @@ public final class NginxHealthChecks {
     }
 
     /** Gives a pool the check of its upstream, if that has one. */
-    public void addTo(OutputMap pool, String upstream) {
-        NginxScope scope = checks.get(upstream.toLowerCase(Locale.ROOT));
+    public void addTo(OutputMap pool, NginxDirective upstream) {
+        NginxScope scope = checks.get(upstream.arg(0).toLowerCase(Locale.ROOT));
         if (scope == null) {
+            upstream.children("check").forEach(check -> UpstreamCheck.addTo(pool, top.enter(upstream), check));
+
             return;
         }
         NginxDirective check = scope.own("health_check").getFirst();
         boolean isStream = top.block().name().equals("stream");
         OutputMap health = isStream ? connection(check) : request(check, scope);
         check.option("port").ifPresent(port -> health.put("port", NginxValues.number(check, port)));
-        long interval = Math.clamp(
-                NginxValues.time(check, check.option("interval").orElse("5s")).toMillis(), 100, MAX_INTERVAL_MILLIS);
+        long interval =
+                NginxValues.time(check, check.option("interval").orElse("5s")).toMillis();
         long timeout = scope.use("health_check_timeout")
                 .map(it -> NginxValues.time(it).toMillis())
                 .orElse(isStream ? 5_000L : 60_000L);
-        if (timeout > interval) {
+        health.put("unhealthy", count(check, "fails")).put("healthy", count(check, "passes"));
+        addTo(pool, health, check, interval, timeout);
+    }
+
+    static void addTo(OutputMap pool, OutputMap health, NginxDirective check, long intervalMillis, long timeoutMillis) {
+        long interval = Math.clamp(intervalMillis, 100, MAX_INTERVAL_MILLIS);
+        if (timeoutMillis > interval) {
             check.entry().differs("A check fails if it takes longer than its interval.");
         }
         health.put("interval", Duration.ofMillis(interval))
-                .put("timeout", Duration.ofMillis(Math.clamp(timeout, 10, Math.min(interval, MAX_TIMEOUT_MILLIS))))
-                .put("unhealthy", count(check, "fails"))
-                .put("healthy", count(check, "passes"));
+                .put(
+                        "timeout",
+                        Duration.ofMillis(Math.clamp(timeoutMillis, 10, Math.min(interval, MAX_TIMEOUT_MILLIS))));
         // nginx sends nothing to a server that fails its check.
         pool.put("health", health).put("panic", "0%").put("when-all-down", "refuse");
     }

@@ -13,6 +13,7 @@ public final class NginxDirective {
     private final List<NginxDirective> children;
     private final Ledger.Entry entry;
     private List<IncludedRows> includedRows = List.of();
+    private boolean isInert;
 
     public NginxDirective(String name, List<String> args, List<NginxDirective> children, Ledger.Entry entry) {
         this.name = name;
@@ -84,6 +85,17 @@ public final class NginxDirective {
     public NginxDirective use() {
         entry.translated();
         return this;
+    }
+
+    /** Records that the directive, with its block, has no effect. */
+    public void markInert(String reason) {
+        isInert = true;
+        entry.unnecessary(reason);
+        children.forEach(child -> child.markInert(reason));
+    }
+
+    public boolean isInert() {
+        return isInert;
     }
 
     /** Returns the error for a directive that nginx would reject too. */

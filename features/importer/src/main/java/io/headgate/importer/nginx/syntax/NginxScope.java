@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,6 +86,16 @@ public final class NginxScope {
     /** Returns the directives of a name that apply here. */
     public List<NginxDirective> all(String name) {
         return declaring(name).map(scope -> scope.own(name)).orElse(List.of());
+    }
+
+    /** Returns the {@code add_header} directives that apply here, in their order, by {@code add_header_inherit}. */
+    public List<NginxDirective> addedHeaders() {
+        List<NginxDirective> own = own("add_header");
+        String inheritance = value("add_header_inherit", "on");
+        if (parent == null || inheritance.equals("off") || !(own.isEmpty() || inheritance.equals("merge"))) {
+            return own;
+        }
+        return Stream.concat(own.stream(), parent.addedHeaders().stream()).toList();
     }
 
     /** Returns the directive that applies here. */
