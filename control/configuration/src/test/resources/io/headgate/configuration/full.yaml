@@ -119,6 +119,7 @@ listeners:
     header-underscores: drop
     forwarded-headers: [x-forwarded-for, x-forwarded-proto]
     malformed-forwarded-for: skip
+    send-forwarded-host: true
     error-pages:
       - { status: [408], body: "<p>Please try again.</p>", content-type: text/html }
       - { status: [400-599], file: www/50x.html }
@@ -378,7 +379,7 @@ issuers:
     profile: shortlived
     key-type: ecdsa-p256
     challenges: [dns-01, http-01]
-    dns: { command: [./dns-hook, --zone, example.net], propagation-delay: 60s, timeout: 2m }
+    dns: { command: [./dns-hook, --delegated, example.net], provider: ovh, propagation-delay: 60s, timeout: 2m }
   customers: { acme: letsencrypt, dns: { delegated-to: acme.example.com } }
   dev: { local: { lifetime: 168h } }
 

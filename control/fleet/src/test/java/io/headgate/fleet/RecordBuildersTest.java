@@ -47,6 +47,7 @@ final class RecordBuildersTest {
             header-underscores: drop
             forwarded-headers: [x-forwarded-for, x-forwarded-proto]
             malformed-forwarded-for: skip
+            send-forwarded-host: true
             error-pages: [{ status: 400, body: bad }]
             trusted-proxies: [127.0.0.0/8]
             proxy-protocol: true

@@ -78,13 +78,13 @@ public record ImportResult(String yaml, int directives, List<Finding> findings, 
         section(yaml, shown, Verdict.DENIED, "Access restrictions that were not translated (requests are denied):");
         section(yaml, shown, Verdict.UNSUPPORTED, "Not translated:");
         section(yaml, shown, Verdict.DIFFERS, "Translated with a difference:");
-        yaml.append(YamlWriter.document(config.document(), wording));
+        YamlWriter.Document document = YamlWriter.document(config.document(), wording, unset);
         // A file whose name comes from the environment cannot be looked for.
-        List<ConfigProblem> problems = check(yaml.toString()).stream()
+        List<ConfigProblem> problems = check(yaml + document.withStandIns()).stream()
                 .filter(problem -> problem.kind() != ConfigProblem.Kind.FILE
                         || UnsetVariables.in(problem.message()).isEmpty())
                 .toList();
-        return new ImportResult(unset.tagged(yaml.toString()), ledger.size(), findings, problems);
+        return new ImportResult(yaml + document.text(), ledger.size(), findings, problems);
     }
 
     private static void section(StringBuilder yaml, List<Finding> findings, Verdict verdict, String title) {

@@ -35,7 +35,6 @@ final class OutputGrowthTest {
     /** Cases that write whole servers on one line, or combine many independent conditions on purpose. */
     private static final Map<String, Double> DENSE = Map.of(
             "nginx/local-addresses", 8.0,
-            "caddy/lookups", 6.5,
             "haproxy/lookups", 5.0);
 
     /** Returns the main files of the comparisons with real servers. One of them needs an environment variable. */

@@ -132,8 +132,10 @@ final class TlsImportTest {
 
         assertThat(imported.reported(Verdict.UNSUPPORTED)).isEmpty();
         assertThat(imported.reported(Verdict.DIFFERS)).contains("dns ...");
-        assertThat(imported.output()).contains("exec lexicon").doesNotContain(SECRET);
-        assertThat(imported.result().problems()).isEmpty();
+        assertThat(imported.output())
+                .contains("dns: { command: [lexicon], provider: cloudflare }")
+                .doesNotContain(SECRET);
+        assertThat(caddy("a.com; tls {; dns porkbun; }").result().yaml()).contains("lexicon 3.19", "provider: porkbun");
     }
 
     @Test

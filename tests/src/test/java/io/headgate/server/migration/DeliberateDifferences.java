@@ -93,22 +93,11 @@ final class DeliberateDifferences {
                 || isUpgradedByAuthService(original)
                 || isHeaderDownOnUpgrade(name, original, before)
                 || isBelowFile(probe, original, imported)
-                || isRedirectedToDeniedFile(probe, original, imported)
                 || isSystemMediaType(name, original, imported)
                 || (name.startsWith("response ") && original.containsKey("backend") && isReordered(before, after))
                 // After a rewrite, Caddy may send a target without its leading slash, which is not valid HTTP.
                 || (name.equals("target") && after.equals("/" + before) && !before.startsWith("/"))
                 || (name.equals("response alt-svc") && before.startsWith("h3=") && after.isEmpty());
-    }
-
-    /** Caddy's {@code try_files} drops the slash of {@code /FILE/}. Headgate redirects, and denies the next request. */
-    private static boolean isRedirectedToDeniedFile(
-            ImportProbe probe, Map<String, String> original, Map<String, String> imported) {
-        return "403".equals(original.get("status"))
-                && "308".equals(imported.get("status"))
-                && probe.target().matches("[^?]*\\.\\w+/(\\?.*)?")
-                && imported.getOrDefault("response location", "")
-                        .endsWith(probe.target().replaceFirst("/(\\?|$)", "$1"));
     }
 
     /** An auth service always gets the method, the target and the client, and never an offer to compress. */

@@ -187,7 +187,11 @@ public final class AccessLogReader {
         if (value.isWord("combined") || value.isWord("common")) {
             return value.isWord("combined") ? LogTemplate.COMBINED : LogTemplate.COMMON;
         }
-        return value.wrong(List.of("json", "combined", "common"), "json, combined, common or { template: TEXT }");
+        if (value.isWord("caddy")) {
+            return LogTemplate.CADDY;
+        }
+        return value.wrong(
+                List.of("json", "combined", "common", "caddy"), "json, combined, common, caddy or { template: TEXT }");
     }
 
     private static @Nullable LogTemplate template(YamlSection section, LogEscape escape) {

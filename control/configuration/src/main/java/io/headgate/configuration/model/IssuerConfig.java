@@ -130,11 +130,17 @@ public sealed interface IssuerConfig {
          * A program that publishes the records of all the issuer's names at a DNS provider.
          *
          * @param command the program, as an absolute path or a name in {@code PATH}, and its first arguments
+         * @param provider the name of a provider, if the program is lexicon
          * @param directory the working directory
          * @param propagationDelay the wait between publishing a record and asking the CA to validate it
          * @param timeout for one run of the program
          */
-        record Command(List<String> command, Path directory, Duration propagationDelay, Duration timeout)
+        record Command(
+                List<String> command,
+                @Nullable String provider,
+                Path directory,
+                Duration propagationDelay,
+                Duration timeout)
                 implements Dns {
             public static final DurationBounds PROPAGATION_DELAY =
                     new DurationBounds(Duration.ZERO, Duration.ofHours(1));

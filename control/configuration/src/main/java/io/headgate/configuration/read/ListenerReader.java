@@ -207,7 +207,7 @@ public final class ListenerReader {
                 "malformed-forwarded-for",
                 Malformed.STOP,
                 value -> value.oneOf(List.of(Malformed.values()), ListenerReader::keyword));
-        return new ForwardingTrust(Set.copyOf(headers), malformed);
+        return new ForwardingTrust(Set.copyOf(headers), malformed, section.flag("send-forwarded-host", false));
     }
 
     private static String keyword(Enum<?> constant) {
@@ -440,6 +440,7 @@ public final class ListenerReader {
                 "header-underscores",
                 "forwarded-headers",
                 "malformed-forwarded-for",
+                "send-forwarded-host",
                 "error-pages");
     }
 

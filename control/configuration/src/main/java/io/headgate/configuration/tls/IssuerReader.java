@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads one issuer from the configuration. */
 public final class IssuerReader {
+    private static final TextRule PROVIDER = new TextRule(
+            Pattern.compile("[a-z][a-z0-9_]*"), 64, "the name of a provider in lexicon, such as cloudflare");
+
     private static final String DIRECTORY =
             "letsencrypt, letsencrypt-staging, or a URL such as https://ca.example.com/directory";
     private static final TextRule EMAIL = new TextRule(
@@ -142,15 +145,17 @@ public final class IssuerReader {
     private @Nullable Dns dns(YamlSection section) {
         String key = section.exactlyOne("command", "delegated-to");
         if ("delegated-to".equals(key)) {
+            section.conflict("provider", "applies only to command");
             section.conflict("propagation-delay", "applies only to command");
             section.conflict("timeout", "applies only to command");
             return section.read("delegated-to", IssuerReader::delegatedTo);
         }
         List<String> command = section.read("command", files::command);
+        String provider = section.read("provider", value -> value.text(PROVIDER));
         Duration delay = section.duration(
                 "propagation-delay", Dns.Command.DEFAULT_PROPAGATION_DELAY, Dns.Command.PROPAGATION_DELAY);
         Duration timeout = section.duration("timeout", Dns.Command.DEFAULT_TIMEOUT, Dns.Command.TIMEOUT);
-        return command == null ? null : new Dns.Command(command, files.directory(), delay, timeout);
+        return command == null ? null : new Dns.Command(command, provider, files.directory(), delay, timeout);
     }
 
     private static @Nullable Dns delegatedTo(YamlValue value) {

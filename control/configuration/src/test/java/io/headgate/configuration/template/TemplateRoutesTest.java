@@ -103,6 +103,17 @@ final class TemplateRoutesTest {
     }
 
     @Test
+    void aListenerCanAlwaysSendTheHostThatItReceived() throws Exception {
+        bed.configurePlain("trusted-proxies: [127.0.0.1/32], send-forwarded-host: true");
+        serve("- { pool: app }");
+        String reported = "X-Forwarded-Host: other.example";
+
+        assertThat(bed.get("shop.example", "/", reported).header("got-x-forwarded-host"))
+                .isEqualTo("shop.example");
+        assertThat(bed.get("shop.example", "/").header("got-x-forwarded-host")).isEqualTo("shop.example");
+    }
+
+    @Test
     void literalsAndTemplatesKeepTheOrderRemoveSetAdd() throws Exception {
         serve("""
                 - pool: app

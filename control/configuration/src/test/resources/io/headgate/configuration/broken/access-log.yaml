@@ -11,7 +11,7 @@ hosts:
     routes:
       - { respond: { status: 200 }, access-log: [] }
 #> 1:13 access-log: access.log (expected: off, a log such as { path: access.log }, or a list of logs)
-#> 7:30 hosts.*.access-log[0].format: combine, did you mean combined? (expected: json, combined, common or { template: TEXT })
+#> 7:30 hosts.*.access-log[0].format: combine, did you mean combined? (expected: json, combined, common, caddy or { template: TEXT })
 #> 8:22 hosts.*.access-log[1].syslog: cannot be combined with path (expected: only one of path, syslog)
 #> 9:30 hosts.*.access-log[2].syslog.address: 127.0.0.1 (expected: host:port with port 1..65535, such as 10.0.1.10:9000, [::1]:9000 or api.internal:9000; or unix:PATH)
 #> 9:53 hosts.*.access-log[2].syslog.facility: local8, did you mean local0 or local1 or local2? (expected: one of kern, user, mail, daemon, auth, intern, lpr, news, uucp, clock, authpriv, ftp, ntp, audit, alert, cron, local0, local1, local2, local3, local4, local5, local6, local7)

@@ -18,7 +18,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Publishes DNS-01 records by running a program, without a shell, with {@code present|cleanup FQDN VALUE} appended. The
- * arguments are those of lego's {@code exec} provider, so its scripts work. Immutable.
+ * arguments are those of lego's {@code exec} provider, so its scripts work. With a provider, they are those of
+ * lexicon. Immutable.
  */
 public final class CommandDnsPublisher implements DnsPublisher {
     /** The part of the output that is kept: its end, where programs report what is wrong. */
@@ -77,7 +78,7 @@ public final class CommandDnsPublisher implements DnsPublisher {
 
     private ProcessFamily start(String action, Challenge challenge) throws IOException {
         List<String> words = new ArrayList<>(config.command());
-        words.addAll(List.of(action, ChallengeResponses.dnsName(challenge), ChallengeResponses.dnsValue(challenge)));
+        words.addAll(arguments(action, ChallengeResponses.dnsName(challenge), ChallengeResponses.dnsValue(challenge)));
         var builder = new ProcessBuilder(words)
                 .directory(config.directory().toFile())
                 .redirectInput(new File("/dev/null"))
@@ -85,6 +86,16 @@ public final class CommandDnsPublisher implements DnsPublisher {
         // The node's own variables may hold credentials.
         builder.environment().keySet().retainAll(List.of("PATH"));
         return ProcessFamily.startCommand(builder);
+    }
+
+    private List<String> arguments(String action, String name, String value) {
+        String provider = config.provider();
+        if (provider == null) {
+            return List.of(action, name, value);
+        }
+        // Lexicon derives the zone from the record's name. The value may start with a hyphen, so it follows "=".
+        String verb = action.equals("present") ? "create" : "delete";
+        return List.of(provider, verb, name, "TXT", "--name=" + name, "--content=" + value);
     }
 
     private static byte[] endOf(byte[] earlier, byte[] more) {

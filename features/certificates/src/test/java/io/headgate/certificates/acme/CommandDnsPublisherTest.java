@@ -26,7 +26,8 @@ class CommandDnsPublisherTest {
 
     private CommandDnsPublisher publisher(String script, Duration timeout) {
         List<String> command = List.of("sh", "-c", script, "hook", "$HOME; x");
-        return new CommandDnsPublisher(new Dns.Command(command, directory, Duration.ZERO, timeout));
+        return new CommandDnsPublisher(
+                new Dns.Command(command, /* provider= */ null, directory, Duration.ZERO, timeout));
     }
 
     @Test
@@ -39,6 +40,18 @@ class CommandDnsPublisherTest {
         assertThat(directory.resolve("calls"))
                 .hasContent("$HOME; x|present|_acme-challenge.example.com.|" + VALUE + "|\n"
                         + "$HOME; x|cleanup|_acme-challenge.example.com.|" + VALUE + "|\n");
+    }
+
+    @Test
+    void aProviderSelectsTheArgumentsOfLexicon() throws Exception {
+        List<String> command = List.of("sh", "-c", "echo \"$@\" >> calls", "lexicon");
+        var publisher = new CommandDnsPublisher(new Dns.Command(command, "ovh", directory, Duration.ZERO, Await.LIMIT));
+
+        publisher.present(CHALLENGE);
+        publisher.cleanUp(CHALLENGE);
+
+        String record = " _acme-challenge.example.com. TXT --name=_acme-challenge.example.com. --content=" + VALUE;
+        assertThat(directory.resolve("calls")).hasContent("ovh create" + record + "\novh delete" + record + "\n");
     }
 
     @Test

@@ -168,16 +168,17 @@ final class AutomaticHttps {
         String program = DNS_PROGRAM + provider.arg(0).replaceAll("[^\\w-]", "_");
         provider.translated();
         boolean overridesName = tuning.stream().anyMatch(option -> option.name().endsWith("_override_domain"));
-        Optional<String> lexicon = LexiconCommand.provider(provider.arg(0)).filter(_ -> !overridesName);
+        Optional<LexiconProvider> lexicon = LexiconProvider.of(provider.arg(0)).filter(_ -> !overridesName);
         if (lexicon.isPresent()) {
-            provider.entry().differs(LexiconCommand.instructions(lexicon.get()));
+            provider.entry().differs(lexicon.get().instructions());
         } else {
             provider.entry()
                     .unsupported("Headgate has no DNS provider plugins, and does not start until you provide the"
                             + " program " + program + ". It publishes the TXT records, like a script for lego's"
                             + " provider exec. See the issuer's dns.command.");
         }
-        OutputMap dns = OutputMap.of("command", lexicon.map(LexiconCommand::of).orElse(List.of(program)));
+        OutputMap dns = OutputMap.of("command", List.of(lexicon.isPresent() ? "lexicon" : program));
+        lexicon.ifPresent(each -> dns.put("provider", each.name()));
         tuning = Stream.concat(global.certificateOptions("tls_resolvers").stream(), tuning.stream())
                 .toList();
         for (CaddyDirective option : tuning) {
@@ -191,7 +192,7 @@ final class AutomaticHttps {
                     option.entry()
                             .differs(
                                     lexicon.isPresent()
-                                            ? "Set ttl, in seconds, in " + LexiconCommand.DIRECTORY + "/lexicon.yml."
+                                            ? "Set ttl, in seconds, in lexicon.yml."
                                             : "The program " + program + " has to set this TTL.");
                 case "dns_challenge_override_domain" ->
                     option.entry().differs("The program " + program + " has to publish the records at this name.");
@@ -272,6 +273,7 @@ final class AutomaticHttps {
                     default -> option.unsupported("Headgate generates ECDSA and RSA keys. See the issuer's key-type.");
                 }
             }
+            case "timeout" -> option.unnecessary("Headgate limits and repeats its orders itself.");
             case "disable_http_challenge" -> challenges.remove("http-01");
             case "disable_tlsalpn_challenge" -> challenges.remove("tls-alpn-01");
 

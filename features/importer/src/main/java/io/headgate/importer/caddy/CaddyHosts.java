@@ -60,12 +60,23 @@ final class CaddyHosts {
                             || listener.sites().containsKey(name)
                             || !routes(name, listener).equals(routes(widerName(name, names), listener)))
                     .toList();
-            if (!serving.isEmpty()) {
+            if (!serving.isEmpty()
+                    && !(name.equals(ANY_HOST) && serving.stream().allMatch(this::rejectsOtherNames))) {
                 hosts.computeIfAbsent(host(name, serving), _ -> new ArrayList<>())
                         .add(name);
             }
         }
         hosts.forEach((host, aliases) -> write(aliases, host));
+    }
+
+    /** Whether a listener has no certificate for the names that no site has, so that their handshakes fail. */
+    private boolean rejectsOtherNames(Served served) {
+        OutputMap listener = output.document().map("listeners").map(served.name());
+        return served.isTls()
+                && !served.sites().containsKey(ANY_HOST)
+                && !listener.has("certificates")
+                && !listener.map("tls").has("default-sni")
+                && served.sites().keySet().stream().allMatch(SiteAddress::isHostName);
     }
 
     private Host host(String name, List<Served> serving) {

@@ -188,6 +188,11 @@ final class CaddyListeners {
         } else if (!draft.redirects.isEmpty() && !draft.sites.containsKey(SiteAddress.ANY_HOST)) {
             draft.redirects.putIfAbsent(SiteAddress.ANY_HOST, "");
         }
+        if (draft.sites.values().stream()
+                .flatMap(site -> site.block().tree())
+                .anyMatch(each -> each.name().matches("reverse_proxy|php_fastcgi|invoke"))) {
+            listener.put("send-forwarded-host", true);
+        }
         ClientSource client = options.configure(bind, listener);
         List<String> trusted = client.equals(ClientSource.CONNECTION) ? trustedByAll(draft.sites.values()) : List.of();
         if (!trusted.isEmpty()) {

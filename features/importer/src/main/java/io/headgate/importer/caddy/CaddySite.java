@@ -119,6 +119,8 @@ final class CaddySite {
                         option.entry().differs("Headgate offers h2, and then http/1.1.");
                     }
                 }
+                case "renewal_window_ratio" ->
+                    option.unnecessary("Headgate schedules the renewal of its certificates itself.");
                 case "client_auth", "issuer", "ca", "ca_root", "eab", "key_type", "on_demand" -> {
                     // CaddyClientAuth and AutomaticHttps translate these.
                 }

@@ -96,6 +96,8 @@ final class GlobalOptions {
             differs(option, "Headgate has its own admin API and metrics: see the key admin.");
         } else if (name.matches("grace_period|shutdown_delay")) {
             differs(option, "Headgate ends its connections after the time in the key drain.");
+        } else if (name.equals("experimental_http3")) {
+            differs(option, "Headgate has no HTTP/3.");
         } else if (name.equals("cache")) {
             option.unsupported("Headgate has no response cache.");
         } else if (name.matches("debug|persist_config")) {
@@ -185,6 +187,16 @@ final class GlobalOptions {
                     option.entry().differs("Headgate has no HTTP/3.");
                 }
             }
+            case "protocol" -> option.children().forEach(setting -> serverOption(setting, listener));
+            case "experimental_http3" -> option.entry().differs("Headgate has no HTTP/3.");
+            case "strict_sni_host" -> {
+                if (option.args().equals(List.of("insecure_off"))) {
+                    option.entry()
+                            .differs("A request still gets 421 if its host has other rules for client certificates.");
+                } else {
+                    option.unsupported("Headgate responds with 421 only to protect a host that has client-auth.");
+                }
+            }
             case "timeouts" -> option.children().forEach(timeout -> timeout(timeout, listener));
             case "listener_wrappers" -> option.children().forEach(wrapper -> wrapper(wrapper, listener));
             case "metrics" -> option.entry().differs("Headgate has its own metrics: see the key admin.");
@@ -192,7 +204,7 @@ final class GlobalOptions {
                 option.entry().differs("Headgate's logs have neither credentials nor traces.");
             case "keepalive_interval", "keepalive_idle", "keepalive_count" ->
                 option.entry().differs("Headgate has its own fixed setting.");
-            case "name", "trusted_proxies_strict", "enable_full_duplex" -> {
+            case "name", "trusted_proxies_strict", "enable_full_duplex", "allow_h2c" -> {
                 // Headgate names its listeners itself, and always does the rest.
             }
             default -> option.unsupported("Headgate's listeners have no such setting.");
@@ -219,6 +231,14 @@ final class GlobalOptions {
                 && !wrapper.children("allow").isEmpty()) {
             listener.put("proxy-protocol", true);
             wrapper.children("allow").forEach(allow -> trust(allow, listener));
+        } else if (wrapper.name().equals("http_redirect")) {
+            // A socket file has no port to redirect to.
+            String bind = String.valueOf(listener.get("bind"));
+            if (listener.has("protocol") && bind.startsWith("unix:")) {
+                wrapper.unsupported("Set the listener's redirect-to-https, with the port that clients use.");
+            } else if (listener.has("protocol")) {
+                listener.put("redirect-to-https", OutputMap.of("port", Integer.parseInt(bind.replaceFirst(".*:", ""))));
+            }
         } else if (!wrapper.name().equals("tls")) {
             wrapper.unsupported("Headgate only has proxy-protocol, for the networks in trusted-proxies.");
         }

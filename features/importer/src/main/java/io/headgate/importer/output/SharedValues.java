@@ -22,11 +22,11 @@ final class SharedValues {
 
     /** Keys whose values tell one route or pool from another, and stay in view. */
     private static final Set<String> NEVER_SHARED =
-            Set.of("match", "not", "all", "template", "redirect", "respond", "endpoints");
+            Set.of("match", "all", "template", "redirect", "respond", "endpoints");
 
     /** Keys that do so too, but whose values can be too long to repeat. */
     private static final Set<String> SHARED_IF_LONG =
-            Set.of("path", "text", "query", "rewrite", "internal-redirect", "found", "fallback", "location");
+            Set.of("path", "not", "text", "query", "rewrite", "internal-redirect", "found", "fallback", "location");
 
     /** The first occurrence of a value. */
     record Anchor(String name, Object value) {}
@@ -83,7 +83,7 @@ final class SharedValues {
         } else if (text.length() < (SHARED_IF_LONG.contains(key) ? LONG : SHORT) || YamlWriter.hasComments(value)) {
             return NONE;
         }
-        return new Candidate(text, List.of(), text.length() < LONG ? OFTEN : 2);
+        return new Candidate(text, List.of(), text.length() < LONG && !key.equals("variables") ? OFTEN : 2);
     }
 
     private static List<?> sources(Object route) {

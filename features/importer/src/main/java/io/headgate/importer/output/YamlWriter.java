@@ -2,12 +2,17 @@ package io.headgate.importer.output;
 
 import io.headgate.importer.output.SharedValues.Alias;
 import io.headgate.importer.output.SharedValues.Anchor;
+import io.headgate.importer.source.UnsetVariables;
 import io.headgate.telemetry.DisplayText;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,34 +44,68 @@ public final class YamlWriter {
     private static final Pattern PLAIN =
             Pattern.compile("[A-Za-z/_][A-Za-z0-9/_.+*-]*|[0-9]+(?:ms|[smhd%]|[KM]iB|/[smhd])");
 
-    /** Words that YAML 1.1 or 1.2 reads as a boolean or null. */
     private static final int MAX_IMPLICIT_KEY = 1_024;
 
+    /** Words that YAML 1.1 or 1.2 reads as a boolean or null. */
     private static final Pattern KEYWORD = Pattern.compile("(?i)true|false|null|yes|no|on|off|y|n");
 
     /** @param isOpen whether a comment at its end would be read as that of the mapping that is being written */
     private record Line(String text, boolean isOpen) {}
 
+    /**
+     * A document in two forms, which have each value on the same line.
+     *
+     * @param text with an {@code !env} value for each text that has a stand-in
+     * @param withStandIns for a check, which cannot read the variables
+     */
+    public record Document(String text, String withStandIns) {}
+
     private final SourceComments wording;
+    private final UnaryOperator<String> scalars;
+    private final Predicate<String> fits;
     private final List<Line> lines = new ArrayList<>();
 
-    private YamlWriter(SourceComments wording) {
+    private YamlWriter(SourceComments wording, UnaryOperator<String> scalars, Predicate<String> fits) {
         this.wording = wording;
+        this.scalars = scalars;
+        this.fits = fits;
     }
 
-    /** Returns the text of a document. */
+    /** Returns the text of a document, with any stand-ins as they are. */
     public static String document(OutputMap document, SourceComments wording) {
-        var writer = new YamlWriter(wording);
-        document.comments().forEach(text -> writer.lines.addAll(commentLines("", text)));
+        return new YamlWriter(wording, YamlWriter::scalar, line -> line.length() <= COLUMNS).write(document);
+    }
+
+    /** Returns a document whose values may depend on environment variables. */
+    public static Document document(OutputMap document, SourceComments wording, UnsetVariables unset) {
+        if (unset.isEmpty()) {
+            String text = document(document, wording);
+            return new Document(text, text);
+        }
+        // The second form repeats the first one's choices of line breaks.
+        Queue<Boolean> choices = new ArrayDeque<>();
+        Predicate<String> measured = line -> {
+            boolean fits = line.length() <= COLUMNS;
+            choices.add(fits);
+            return fits;
+        };
+        UnaryOperator<String> tagged =
+                text -> unset.expression(text).map(it -> "!env " + quoted(it)).orElseGet(() -> scalar(text));
+        String text = new YamlWriter(wording, tagged, measured).write(document);
+        return new Document(text, new YamlWriter(wording, YamlWriter::scalar, _ -> choices.remove()).write(document));
+    }
+
+    private String write(OutputMap document) {
+        document.comments().forEach(text -> lines.addAll(commentLines("", text)));
         Set<Integer> sections = new HashSet<>();
         SharedValues.in(document).entries().forEach((key, value) -> {
-            sections.add(writer.lines.size());
-            writer.node(scalar(key) + ":", "", value, "", /* isInLongList= */ false);
+            sections.add(lines.size());
+            node(scalar(key) + ":", "", value, "", /* isInLongList= */ false);
         });
         var out = new StringBuilder();
-        for (int i = 0; i < writer.lines.size(); i++) {
-            boolean isSpaced = writer.lines.size() >= MIN_SPACED_LINES && sections.contains(i);
-            out.append(isSpaced ? "\n" : "").append(writer.lines.get(i).text()).append('\n');
+        for (int i = 0; i < lines.size(); i++) {
+            boolean isSpaced = lines.size() >= MIN_SPACED_LINES && sections.contains(i);
+            out.append(isSpaced ? "\n" : "").append(lines.get(i).text()).append('\n');
         }
         return out.isEmpty() ? "{}\n" : out.toString();
     }
@@ -110,15 +149,15 @@ public final class YamlWriter {
         List<?> children = children(value);
         List<OutputMap> commented = commentedWithin(value);
         boolean isSection = indent.isEmpty() && children.stream().anyMatch(it -> unwrapped(it) instanceof OutputMap);
-        String line = start + " " + flow(value);
-        boolean fits = !isSection && line.length() <= COLUMNS;
+        String line = start + " " + flow(value, scalars);
+        boolean isShort = !isSection && fits.test(line);
         OutputMap own = commentsOf(written);
         int first = lines.size();
         boolean isWrapped = false;
-        if (children.isEmpty() || (fits && commented.isEmpty())) {
+        if (children.isEmpty() || (isShort && commented.isEmpty())) {
             lines.add(new Line(line, /* isOpen= */ true));
         } else {
-            if (fits && commented.size() == 1 && isChain(value)) {
+            if (isShort && commented.size() == 1 && isChain(value)) {
                 lines.add(new Line(line, /* isOpen= */ true));
                 if (trail(first, 1, new OutputMap().commentsOf(own).commentsOf(commented.getFirst()))) {
                     return;
@@ -130,7 +169,11 @@ public final class YamlWriter {
             int half = (isInLongList && count > MAX_FLOW_LINES ? count + 1 : count) / 2;
             isWrapped = commented.isEmpty() && !isSection && wrap(first, start, value, half);
         }
-        if (own.hasComments() && !trail(first, isWrapped ? MAX_FLOW_LINES : 2, own)) {
+        boolean isFirstRoute =
+                first > 0 && lines.get(first - 1).text().equals(indent.replaceFirst(INDENT, "") + "routes:");
+        if (own.hasComments()
+                && !trail(first, isWrapped ? MAX_FLOW_LINES : 2, own)
+                && !(isFirstRoute && own.comments().isEmpty() && trail(first - 1, 1, own))) {
             above(first, lead.substring(0, lead.length() - lead.stripLeading().length()), own, commentsOf(previous));
         }
     }
@@ -146,7 +189,7 @@ public final class YamlWriter {
         Object previous = "";
         if (value instanceof OutputMap map) {
             for (Map.Entry<String, Object> entry : map.entries().entrySet()) {
-                String key = lead + key(entry.getKey());
+                String key = lead + key(entry.getKey(), scalars);
                 if (key.startsWith("? ", lead.length())) {
                     lines.add(new Line(key, /* isOpen= */ false));
                     key = inner;
@@ -169,10 +212,10 @@ public final class YamlWriter {
         List<String> parts;
         int most = maxLines;
         if (value instanceof OutputMap map) {
-            parts = flowEntries(map).toList();
+            parts = flowEntries(map, scalars).toList();
             most = Math.min(most, MAX_FLOW_LINES);
         } else if (children(value).stream().allMatch(it -> it instanceof String || flow(it).length() <= SHORT_ITEM)) {
-            parts = children(value).stream().map(YamlWriter::flow).toList();
+            parts = children(value).stream().map(it -> flow(it, scalars)).toList();
         } else {
             return false;
         }
@@ -181,9 +224,9 @@ public final class YamlWriter {
         List<String> wrapped = new ArrayList<>();
         for (int i = 0; i < parts.size(); i++) {
             String part = parts.get(i) + (i == parts.size() - 1 ? closing : ",");
-            if (opening.length() + part.length() > COLUMNS) {
+            if (!fits.test(opening + part)) {
                 return false;
-            } else if (i > 0 && wrapped.getLast().length() + 1 + part.length() <= COLUMNS) {
+            } else if (i > 0 && fits.test(wrapped.getLast() + " " + part)) {
                 wrapped.add(wrapped.removeLast() + " " + part);
             } else {
                 wrapped.add((i == 0 ? opening : " ".repeat(opening.length())) + part);
@@ -201,7 +244,7 @@ public final class YamlWriter {
         for (String text : wordings(comments)) {
             for (int i = first; i < Math.min(lines.size(), first + count); i++) {
                 String line = lines.get(i).text() + TRAILING + commentText(text);
-                if (lines.get(i).isOpen() && line.length() <= COLUMNS) {
+                if (lines.get(i).isOpen() && fits.test(line)) {
                     lines.set(i, new Line(line, /* isOpen= */ true));
                     close(first);
                     return true;
@@ -279,32 +322,39 @@ public final class YamlWriter {
         };
     }
 
-    private static Stream<String> flowEntries(OutputMap map) {
-        return map.entries().entrySet().stream().map(entry -> key(entry.getKey()) + ": " + flow(entry.getValue()));
+    private static Stream<String> flowEntries(OutputMap map, UnaryOperator<String> scalars) {
+        return map.entries().entrySet().stream()
+                .map(entry -> key(entry.getKey(), scalars) + ": " + flow(entry.getValue(), scalars));
     }
 
     /** YAML requires a question mark before a long key. */
-    private static String key(String text) {
-        String key = scalar(text);
+    private static String key(String text, UnaryOperator<String> scalars) {
+        String key = scalars.apply(text);
         return key.length() < MAX_IMPLICIT_KEY ? key : "? " + key;
     }
 
     static String flow(Object value) {
+        return flow(value, YamlWriter::scalar);
+    }
+
+    private static String flow(Object value, UnaryOperator<String> scalars) {
         return switch (value) {
             case OutputMap map when map.isEmpty() -> "{}";
-            case OutputMap map -> flowEntries(map).collect(Collectors.joining(", ", "{ ", " }"));
-            case List<?> items -> items.stream().map(YamlWriter::flow).collect(Collectors.joining(", ", "[", "]"));
-            case String text -> scalar(text);
-            case Anchor anchor -> "&" + anchor.name() + " " + flow(anchor.value());
+            case OutputMap map -> flowEntries(map, scalars).collect(Collectors.joining(", ", "{ ", " }"));
+            case List<?> items ->
+                items.stream().map(it -> flow(it, scalars)).collect(Collectors.joining(", ", "[", "]"));
+            case String text -> scalars.apply(text);
+            case Anchor anchor -> "&" + anchor.name() + " " + flow(anchor.value(), scalars);
             case Alias alias -> "*" + alias.name();
             default -> value.toString();
         };
     }
 
     private static String scalar(String text) {
-        if (PLAIN.matcher(text).matches() && !KEYWORD.matcher(text).matches()) {
-            return text;
-        }
+        return PLAIN.matcher(text).matches() && !KEYWORD.matcher(text).matches() ? text : quoted(text);
+    }
+
+    private static String quoted(String text) {
         // Single quotes keep regular expressions and JSON readable.
         if ((text.contains("\\") || text.contains("\"")) && text.codePoints().allMatch(YamlWriter::isPrintable)) {
             return "'" + text.replace("'", "''") + "'";

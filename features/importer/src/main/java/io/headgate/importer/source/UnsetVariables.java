@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
@@ -23,10 +24,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UnsetVariables {
     private static final Pattern WORD = Pattern.compile("unset\\d+variable");
-
-    /** A comment, a quoted scalar or a plain one. */
-    private static final Pattern YAML_TOKEN =
-            Pattern.compile("#.*|\"(?:[^\"\\\\]++|\\\\(?s:.))*+\"|'(?:[^']++|'')*+'|(?:[^\\s,\\[\\]{}:]++|:(?=\\S))++");
 
     private static final Pattern FIVE_DIGITS = Pattern.compile("\\d{5}");
     private static final int HIGHEST_PORT = 65_535;
@@ -114,21 +111,15 @@ public final class UnsetVariables {
         return replace(text, name -> "$" + name);
     }
 
-    /** Returns a document in which each scalar with a stand-in has the tag {@code !env}. Lines keep their numbers. */
-    public String tagged(String yaml) {
-        if (names.isEmpty()) {
-            return yaml;
-        }
-        return YAML_TOKEN.matcher(yaml).replaceAll(found -> {
-            String token = found.group();
-            String named = named(token);
-            if (token.startsWith("#") || named.equals(token)) {
-                return Matcher.quoteReplacement(named);
-            }
-            String value = replace(token.replace("$", "$$"), name -> "${" + name + "}");
-            boolean isQuoted = token.startsWith("\"") || token.startsWith("'");
-            return Matcher.quoteReplacement("!env " + (isQuoted ? value : '"' + value + '"'));
-        });
+    public boolean isEmpty() {
+        return names.isEmpty();
+    }
+
+    /** Returns a value in the syntax of {@code !env}, if it has a stand-in. */
+    public Optional<String> expression(String value) {
+        return named(value).equals(value)
+                ? Optional.empty()
+                : Optional.of(replace(value.replace("$", "$$"), name -> "${" + name + "}"));
     }
 
     private String replace(String text, UnaryOperator<String> byName) {

@@ -250,7 +250,7 @@ final class CaddyImporterTest {
                 .containsOnlyOnce("files:")
                 .containsOnlyOnce("compress:")
                 .containsOnlyOnce("error-pages:")
-                .containsOnlyOnce("x-forwarded-host")
+                .containsOnlyOnce("send-forwarded-host: true")
                 .contains("index-redirect: true", "name: index-php");
         assertThat(output.split("cgi: ", -1)).hasSize(3);
     }
@@ -290,7 +290,22 @@ final class CaddyImporterTest {
                 "reverse_proxy :9000-9001 | endpoints: [localhost:9000, localhost:9001]",
                 "reverse_proxy unix+h2c//run/a.sock | endpoints: [unix:/run/a.sock]",
                 "reverse_proxy https://a.test | host: a.test:443",
-                "reverse_proxy a:1 | [{ status: [503], internal-redirect: { route: status-502 }, as: 502 }]",
+                "reverse_proxy a:1 | error-pages: [{ status: 503, as: 502 }]",
+                "header >A b; reverse_proxy a:1 | [{ status: [503], internal-redirect: { route: status-502 }, as: 502",
+                "request_header X-Forwarded-Host a; reverse_proxy a:1 | x-forwarded-host: { template: ${authority} }",
+                "log; respond | format: caddy",
+                "log; log_append via {upstream_hostport}; reverse_proxy a:1 | status:${status},via:${endpoint}}",
+                "reverse_proxy a:1 {; header_up * {header.*}; } | set: { *: {header.*} }",
+                "reverse_proxy a:1 {; header_up P {rp.upstream.port}; } | set: { p: 1 }",
+                "header *.{a,b} A b; respond | respond: { status: 200 }",
+                "reverse_proxy a:1 {; transport http_ntlm {; tls_trust_pool system; }; } | tls: {}",
+                "reverse_proxy a:1 {; transport http {; tls_trust_pool file {; pem_file /a; }; }; } | tls: { ca: /a }",
+                "@a protocol http/2+; abort @a | text: { template: ${protocol}, regex: HTTP/2 }",
+                "handle_path /a/* {; respond {orig_path}; } | template: ${map.original-path}",
+                "respond {time.now.year}{time.now.unix_ms}{file.ext} | ${map.year}${map.unix-millis}${map.extension}",
+                "error 410; handle_errors {; respond \"{err.message} {err.id}\"; } | Gone ${request-id}",
+                "root /a; try_files {path} /b; abort /c; file_server | (?i)/c/? }",
+                "rewrite * /a; file_server {; status 503; } | (.*/a)/ } }",
                 "reverse_proxy a:1 b:1 {; lb_policy first; } | { address: b:1, backup: 1 }",
                 "reverse_proxy a:1 b:1 {; lb_policy weighted_round_robin 3 1; } | { address: a:1, weight: 3 }",
                 "reverse_proxy a:1 b:1 {; lb_policy cookie sid; } | persistence: { cookie: sid }",
@@ -354,6 +369,28 @@ final class CaddyImporterTest {
 
         assertThat(imported.output()).contains(expected);
         assertThat(imported.reported(Verdict.UNSUPPORTED)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "reverse_proxy localhost:3000",
+                "reverse_proxy https://app.example.net",
+                "redir https://example.com{uri}",
+                "root * /srv; file_server",
+                "root * /srv; php_fastcgi localhost:9000; file_server",
+                "encode gzip; reverse_proxy localhost:3000",
+                "log; reverse_proxy localhost:3000",
+                "tls internal; reverse_proxy localhost:3000",
+                "basic_auth {; ann $2a$14$one; }; reverse_proxy localhost:3000",
+                "tls {; dns cloudflare a; }; reverse_proxy localhost:3000"
+            })
+    void aShortSiteGrowsAtMostFourfold(String lines) throws IOException {
+        String yaml = translate("example.org {; " + lines + "; }").result().yaml();
+
+        assertThat(yaml.lines())
+                .hasSizeLessThanOrEqualTo(4 * (lines.split("; ", -1).length + 2))
+                .allMatch(line -> line.length() <= 120);
     }
 
     @Test
@@ -423,10 +460,19 @@ final class CaddyImporterTest {
     }
 
     @Test
-    void connectionsToEndpointsAreAlwaysReused() throws IOException {
+    void connectionsToEndpointsAreAlwaysReusedBriefly() throws IOException {
         Imported imported = site("reverse_proxy a:1 {; transport http {; keepalive off; }; }");
 
-        assertThat(imported.reported(Verdict.UNSUPPORTED)).containsExactly("keepalive off");
+        assertThat(imported.reported(Verdict.DIFFERS)).containsExactly("keepalive off");
+        assertThat(imported.output()).contains("timeouts: { idle: 1s }");
+    }
+
+    @Test
+    void plainHttpOnAnHttpsPortCanBeRedirected() throws IOException {
+        Imported imported = translate("{; servers {; listener_wrappers {; http_redirect; tls; }; }; }; a.com:8443");
+
+        assertThat(imported.reported(Verdict.UNSUPPORTED)).isEmpty();
+        assertThat(imported.output()).containsOnlyOnce("redirect-to-https: { port: 8443 }");
     }
 
     @Test
@@ -462,6 +508,14 @@ final class CaddyImporterTest {
         Imported imported = site("@a path *.css; @b not path *.css; header @a A a; header @b A b; reverse_proxy a:1");
 
         assertThat(imported.output()).containsOnlyOnce("pool: a-1").contains("add: { a: a }", "add: { a: b }");
+    }
+
+    @Test
+    void filesOfOneDirectoryAreNotBelowAnother() throws IOException {
+        String caddyfile = "@a path *.php/*; encode @a gzip; respond /%s/*.php a; reverse_proxy a:1";
+
+        assertThat(site(caddyfile.formatted("b")).output()).containsOnlyOnce("body: a");
+        assertThat(site(caddyfile.formatted("b.php")).output()).contains("compress: ");
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.headgate.configuration.yaml.YamlReader;
 import io.headgate.configuration.yaml.YamlValue;
 import io.headgate.importer.source.Ledger;
 import io.headgate.importer.source.SourceLine;
+import io.headgate.importer.source.UnsetVariables;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -16,6 +17,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class YamlWriterTest {
+    @Test
+    void aTagCountsTowardsTheWidthAndBothFormsHaveTheSameLines() {
+        var unset = new UnsetVariables();
+        String name = "A".repeat(90);
+        OutputMap document = OutputMap.of(
+                "a",
+                OutputMap.of("b", "$" + unset.standIn(name, UnsetVariables.Form.TEXT))
+                        .put("c", "d".repeat(30)));
+
+        YamlWriter.Document written = YamlWriter.document(document, new SourceComments(Path.of("main")), unset);
+
+        assertThat(written.text()).startsWith("a:\n  b: !env \"$$${" + name + "}\"\n");
+        assertThat(written.withStandIns()).doesNotContain("!env").hasLineCount(3);
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -33,6 +33,18 @@ public final class LogTemplate {
     /** The default format of nginx. */
     public static final LogTemplate COMBINED = builtIn(COMMON_TEXT + " \"${header.referer}\" \"${header.user-agent}\"");
 
+    /** The fields of Caddy's access log that Headgate has, so that filters and parsers for it keep working. */
+    public static final String CADDY_TEXT = ("{'level':'info','ts':${time},'logger':'http.log.access',"
+                    + "'msg':'handled request',"
+                    + "'request':{'remote_ip':'${peer}','client_ip':'${client}','proto':'${protocol}','method':'${method}',"
+                    + "'host':'${authority}','uri':'${uri}','headers':{'User-Agent':['${header.user-agent}'],"
+                    + "'Referer':['${header.referer}']}},'bytes_read':${request-bytes},'user_id':'${auth.user}',"
+                    + "'duration':${duration},'size':${response-bytes},'status':${status}}")
+            .replace('\'', '"');
+
+    public static final LogTemplate CADDY =
+            new LogTemplate(Template.parse(CADDY_TEXT, Template.Kind.TEXT), LogEscape.JSON);
+
     /** A variable and the literal text before it. */
     private static final class Part {
         final byte[] before;

@@ -76,7 +76,7 @@ final class RequestHeadWriter {
             out.put(in, head.authorityStart(), head.authorityEnd());
             out.putCrlf();
         }
-        writeHeaders(out, head, route.requestEdits(), trusted, newHost != null);
+        writeHeaders(out, head, route.requestEdits(), client, newHost != null);
         HeaderEdits edits = route.requestEdits();
         writeForwarding(out, head, edits, client, newHost != null);
         if (!(trusted && head.find(HeaderId.X_REQUEST_ID) >= 0) && keeps(edits, REQUEST_ID)) {
@@ -172,12 +172,12 @@ final class RequestHeadWriter {
     }
 
     private static void writeHeaders(
-            ByteSink out, RequestHead head, HeaderEdits edits, boolean trusted, boolean hostReplaced) {
+            ByteSink out, RequestHead head, HeaderEdits edits, RequestOrigin client, boolean hostReplaced) {
         byte[] in = head.bytes();
         int runStart = -1;
         int count = head.headerCount();
         for (int i = 0; i < count; i++) {
-            boolean passes = passes(head, i, trusted, hostReplaced)
+            boolean passes = passes(head, i, client, hostReplaced)
                     && !(edits.dropsAny() && edits.drops(in, head.nameStart(i), head.nameEnd(i)));
             boolean losesCookies = passes && edits.dropsCookies() && head.headerId(i) == HeaderId.COOKIE;
             boolean isCopied = passes && !losesCookies;
@@ -220,7 +220,8 @@ final class RequestHeadWriter {
         }
     }
 
-    private static boolean passes(RequestHead head, int i, boolean trusted, boolean hostReplaced) {
+    private static boolean passes(RequestHead head, int i, RequestOrigin client, boolean hostReplaced) {
+        boolean trusted = client.isPeerTrusted();
         return switch (head.headerId(i)) {
             case HeaderId.OTHER ->
                 !head.hopByHop(i)
@@ -228,11 +229,9 @@ final class RequestHeadWriter {
             case HeaderId.HOST -> !hostReplaced;
             // Written by writeForwarding, which appends this hop to a trusted proxy's values.
             case HeaderId.X_FORWARDED_FOR, HeaderId.FORWARDED -> false;
-            case HeaderId.X_FORWARDED_PROTO,
-                    HeaderId.X_FORWARDED_HOST,
-                    HeaderId.X_FORWARDED_PORT,
-                    HeaderId.X_REAL_IP,
-                    HeaderId.X_REQUEST_ID -> trusted;
+            case HeaderId.X_FORWARDED_HOST -> trusted && !client.replacesForwardedHost();
+            case HeaderId.X_FORWARDED_PROTO, HeaderId.X_FORWARDED_PORT, HeaderId.X_REAL_IP, HeaderId.X_REQUEST_ID ->
+                trusted;
             default -> !head.hopByHop(i);
         };
     }
@@ -274,13 +273,16 @@ final class RequestHeadWriter {
             out.putDecimal(client.externalPort());
             out.putCrlf();
         }
-        if (!(client.isPeerTrusted() && head.find(HeaderId.X_FORWARDED_HOST) >= 0) && keeps(edits, FORWARDED_HOST)) {
-            String forwardedHost = client.host();
+        boolean passesHost = client.isPeerTrusted() && !client.replacesForwardedHost();
+        if (!(passesHost && head.find(HeaderId.X_FORWARDED_HOST) >= 0) && keeps(edits, FORWARDED_HOST)) {
+            String forwardedHost = client.replacesForwardedHost() ? null : client.host();
             if (forwardedHost != null) {
                 out.put(FORWARDED_HOST);
                 out.put(forwardedHost);
                 out.putCrlf();
-            } else if (hostReplaced || client.externalPort() > 0) {
+            } else if (hostReplaced
+                    || client.externalPort() > 0
+                    || (client.replacesForwardedHost() && head.authorityEnd() > head.authorityStart())) {
                 // Backends that get X-Forwarded-Port build their URLs from it and this header.
                 out.put(FORWARDED_HOST);
                 out.put(head.bytes(), head.authorityStart(), head.authorityEnd());

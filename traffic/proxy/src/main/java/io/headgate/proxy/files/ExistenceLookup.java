@@ -41,6 +41,9 @@ record ExistenceLookup(SiteLookup search, boolean followsFixedLinks) implements 
     }
 
     private boolean exists(FileRoot.Resolved directory, String path, Candidate candidate) throws IOException {
+        if (search.site().canonicalRedirects() && path.endsWith("/") && !takesDirectory(candidate)) {
+            return directory.isRegularFile(FilePaths.withoutFinalSlashes(path));
+        }
         try (Target target =
                 candidate.literal() && followsFixedLinks ? directory.findAnywhere(path) : directory.find(path)) {
             Kind kind = target == null ? null : target.kind();

@@ -7,9 +7,11 @@ import java.util.Set;
  * on.
  *
  * @param malformed the treatment of an entry of {@code X-Forwarded-For} that is not an address
+ * @param sendsHost whether endpoints always get the request's {@code Host} as {@code X-Forwarded-Host}
  */
-public record ForwardingTrust(Set<Header> headers, Malformed malformed) {
-    public static final ForwardingTrust DEFAULT = new ForwardingTrust(Set.of(Header.values()), Malformed.STOP);
+public record ForwardingTrust(Set<Header> headers, Malformed malformed, boolean sendsHost) {
+    public static final ForwardingTrust DEFAULT =
+            new ForwardingTrust(Set.of(Header.values()), Malformed.STOP, /* sendsHost= */ false);
 
     public ForwardingTrust {
         headers = Set.copyOf(headers);

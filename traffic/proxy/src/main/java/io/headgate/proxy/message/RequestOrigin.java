@@ -55,6 +55,7 @@ public final class RequestOrigin implements MatchContext {
     private final boolean usesHost;
     private final boolean usesForwarded;
     private final Malformed malformed;
+    private final boolean sendsHost;
 
     // State of the current request.
     private HeaderStyle headerStyle = HeaderStyle.NONE;
@@ -77,6 +78,7 @@ public final class RequestOrigin implements MatchContext {
     /** As above, for a listener that has an {@link #externalPort}, or its own choice of headers. */
     public RequestOrigin(InetAddress peer, boolean secure, CidrSet trusted, int externalPort, ForwardingTrust trust) {
         this.externalPort = externalPort;
+        sendsHost = trust.sendsHost();
         this.trusted = trusted;
         peerTrusted = trusted.contains(peer);
         usesFor = peerTrusted && trust.headers().contains(Header.X_FORWARDED_FOR);
@@ -91,6 +93,11 @@ public final class RequestOrigin implements MatchContext {
         peerText = ascii(scope < 0 ? literal : literal.substring(0, scope));
         address = peerAddress;
         this.secure = secure;
+    }
+
+    /** Whether {@code X-Forwarded-Host} is always the request's {@code Host}. */
+    public boolean replacesForwardedHost() {
+        return sendsHost;
     }
 
     /** Determines the client address, scheme and host of {@code request}. */

@@ -131,7 +131,7 @@ class RequestOriginTest {
                 /* secure= */ false,
                 CidrSet.of(List.of("10.0.0.0/8")),
                 /* externalPort= */ 0,
-                new ForwardingTrust(Set.of(headers), malformed));
+                new ForwardingTrust(Set.of(headers), malformed, /* sendsHost= */ false));
     }
 
     @ParameterizedTest

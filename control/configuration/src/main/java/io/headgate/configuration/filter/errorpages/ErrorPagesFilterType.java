@@ -45,7 +45,8 @@ public final class ErrorPagesFilterType implements RouteFilterType<ErrorPages> {
                     "type": "object",
                     "additionalProperties": false,
                     "required": ["status"],
-                    "oneOf": [{ "required": ["file"] }, { "required": ["internal-redirect"] }],
+                    "anyOf": [{ "required": ["file"] }, { "required": ["internal-redirect"] }, { "required": ["as"] }],
+                    "not": { "required": ["file", "internal-redirect"] },
                     "properties": {
                       "status": {
                         "description": "A status in 300..599, a range such as 500-599, or a list of them.",

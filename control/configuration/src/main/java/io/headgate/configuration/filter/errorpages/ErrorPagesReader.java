@@ -27,6 +27,8 @@ final class ErrorPagesReader {
     private static final TextRule RANGE = new TextRule(
             Pattern.compile("[3-5][0-9]{2}(-[3-5][0-9]{2})?"), 7, "a status in 300..599, or a range such as 500-599");
 
+    private static final Page EMPTY = new Page.File("text/plain", "");
+
     private ErrorPagesReader() {}
 
     static @Nullable Rule rule(YamlSection section, RouteScope scope) {
@@ -34,7 +36,10 @@ final class ErrorPagesReader {
         Page page = page(section, scope);
         int status = section.read("as", Rule.ORIGINAL_STATUS, ErrorPagesReader::sentStatus);
         if (status == Rule.TARGET_STATUS && page instanceof Page.File) {
-            section.conflict("as", "target applies only to internal-redirect, and this entry has file");
+            section.conflict(
+                    "as",
+                    "target applies only to internal-redirect"
+                            + (section.has("file") ? ", and this entry has file" : ""));
         }
         boolean fromEndpoints = section.flag("from-endpoints", false);
         return statuses == null || page == null ? null : new Rule(statuses, page, status, fromEndpoints);
@@ -42,6 +47,10 @@ final class ErrorPagesReader {
 
     private static @Nullable Page page(YamlSection section, RouteScope scope) {
         String type = section.read("content-type", value -> value.text(TextRule.CONTENT_TYPE));
+        if (section.has("as") && !section.has("file") && !section.has("internal-redirect")) {
+            section.conflict("content-type", "applies only to file");
+            return EMPTY;
+        }
         String kind = section.exactlyOne("file", "internal-redirect");
         if (kind == null) {
             return null;

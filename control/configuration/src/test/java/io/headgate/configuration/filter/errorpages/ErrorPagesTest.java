@@ -57,6 +57,17 @@ final class ErrorPagesTest {
     }
 
     @Test
+    void anEntryWithoutAPageOnlyChangesTheStatus() throws Exception {
+        bed.serve("""
+                error-pages: [{ status: 503, as: 502 }]
+                routes: [{ match: { path: /down }, pool: down }, { pool: app }]
+                """);
+
+        assertThat(summary(bed.get("/down"))).isEqualTo("502 ");
+        assertThat(summary(bed.get("/", "x-status", "503"))).isEqualTo("503 app GET /");
+    }
+
+    @Test
     void aListenersPagesReplaceOnlyErrorsWithoutARouteOrAReadableRequest(@TempDir Path directory) throws Exception {
         bed.configureListener("""
                 limits: { request-line: 1KiB }

@@ -117,6 +117,14 @@ final class FilesFilterTest {
     }
 
     @Test
+    void withCanonicalRedirectsATestFindsAFileDespiteAFinalSlash() throws Exception {
+        server.serve("files: { root: ROOT, canonical-redirects: true, try: [{ template: '${path}' }], found: 403 }");
+
+        assertThat(get("/digits.txt/")).startsWith("403");
+        assertThat(get("/docs/")).startsWith("404");
+    }
+
+    @Test
     void conditionsApplyInTheOrderOfRfc9110() throws Exception {
         server.serve("files: ROOT");
         String file = "/digits.txt";

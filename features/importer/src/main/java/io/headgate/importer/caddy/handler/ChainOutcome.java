@@ -59,9 +59,7 @@ record ChainOutcome(
         }
         if (test.path().equals(CaddyRequest.PATH) && !body.map("files").has("listing") && canJoin(missing.body)) {
             OutputMap joined = body.copy();
-            joined.map("files")
-                    .putAll(missing.body.map("files"))
-                    .put("try", List.of(test.path(), test.path().plus("/")));
+            joined.map("files").putAll(missing.body.map("files")).remove("try");
             return Optional.of(of(joined));
         }
         // A fixed directory in the list would need an index, and then the other entries would find directories too.

@@ -1,5 +1,6 @@
 package io.headgate.importer.caddy.handler;
 
+import io.headgate.importer.caddy.request.CaddyPlaceholders;
 import io.headgate.importer.caddy.request.CaddyRequest;
 import io.headgate.importer.caddy.request.FileMatcher;
 import io.headgate.importer.caddy.request.NoEquivalentException;
@@ -221,10 +222,31 @@ final class FileServerDirective {
                 return Optional.empty();
             }
             option.entry()
-                    .differs("The file is an error page, so every method gets it, and a final slash is not"
-                            + " redirected.");
+                    .differs("The file is an error page, so every method gets it"
+                            + (isFixedFile() ? "." : ", and a final slash is not redirected."));
             return Optional.of(status);
         });
+    }
+
+    private boolean isFixedFile() {
+        return file.path().isLiteral() && !file.path().text().endsWith("/");
+    }
+
+    /** Returns Caddy's redirect for a path that ends in the name of the fixed file and a slash, if this one does. */
+    Optional<OutputMap> slashRedirect() {
+        if (!isFixedFile() || !directive.children("disable_canonical_uris").isEmpty()) {
+            return Optional.empty();
+        }
+        String path = file.path().text();
+        CaddyRequest original = state.request().failed(0);
+        if (!original.pathMatchesRegex(
+                "file", "^(.*" + WholeRegex.quote(path.substring(path.lastIndexOf('/'))) + ")/$")) {
+            return Optional.empty();
+        }
+        ValueTemplate location = new CaddyPlaceholders(original).template("{re.file.1}{?query}");
+        return Optional.of(state.route(directive)
+                .remove("compress")
+                .put("redirect", OutputMap.of("status", 308).put("location", location)));
     }
 
     /** Returns the route, without the path of the file. */

@@ -66,13 +66,17 @@ final class HeaderLines {
             line.entry().translated();
             return Optional.of(HeaderEdit.removePrefix(name.replace("*", "")));
         }
-        if (isReplacement(line) && name.matches("\\*\\.\\w+")) {
+        if (isReplacement(line) && name.contains("*") && !name.equals("*")) {
             line.entry()
                     .unnecessary("Caddy takes " + name
                             + " for the name of a header, not for a matcher, so nothing changes.");
             return Optional.empty();
         }
-        if (!name.matches("[\\w.-]{1,128}") || (isReplacement(line) && name.equals("host"))) {
+        // A star is a wildcard only in a removal or a replacement. Otherwise Caddy sends a header of that name.
+        boolean isName = (line.name().startsWith("-") || isReplacement(line))
+                ? name.matches("[\\w.-]{1,128}")
+                : TextRule.TOKEN.accepts(name);
+        if (!isName || (isReplacement(line) && name.equals("host"))) {
             line.entry().unsupported("Headgate edits headers by name, and sets Host only as a whole.");
             return Optional.empty();
         }

@@ -127,6 +127,7 @@ final class PathRewrites {
             boolean isFallback = i == candidates.size() - 1 && !path.contains("{");
             if (isFallback || request.exists(request.fileTest(request.root(), path))) {
                 request.rewrite(candidate);
+                request.foundFile();
                 break;
             }
         }

@@ -270,14 +270,15 @@ final class PhpFastcgi {
         var proxy = new CaddyDirective(directive.name(), directive.args(), proxyOptions, directive.entry());
         OutputMap route = ReverseProxy.forward(proxy, state, context, /* isFastCgi= */ true);
         String root = hasFixedScript() || index.equals("off") ? scriptRoot() : root();
-        OutputMap cgi = route.map("cgi").put("root", context.absoluteRoot(root, directive));
-        if (!extension.equals(".php")) {
-            cgi.put("extension", extension);
-        }
+        OutputMap cgi = route.map("cgi");
         cgi.map("variables")
                 .put("REMOTE_HOST", ValueTemplate.variable("peer"))
                 .put("REDIRECT_STATUS", "")
                 .put("SERVER_ADDR", "");
+        cgi.put("root", context.absoluteRoot(root, directive));
+        if (!extension.equals(".php")) {
+            cgi.put("extension", extension);
+        }
         for (CaddyDirective variable : directive.children("env")) {
             if (!variable.arg(0).matches("(?!CONTENT_LENGTH$)[\\w.-]{1,128}")) {
                 variable.unsupported("Headgate cannot set a variable of this name.");

@@ -101,7 +101,7 @@ final class ResponseHeaders {
         } else {
             early.add(group);
             lines.stream()
-                    .filter(line -> line.args().size() > 1 && !line.name().startsWith("*."))
+                    .filter(line -> line.args().size() > 1 && !line.name().contains("*"))
                     .forEach(line -> line.entry()
                             .differs("Without defer or >, Caddy replaces nothing in an endpoint's header,"
                                     + " so it is left out."));

@@ -54,8 +54,11 @@ final class ReverseProxy {
     /** Returns a route to the directive's pool, without the path. */
     static OutputMap forward(CaddyDirective directive, ChainState state, SiteContext context, boolean isFastCgi) {
         var pool = new UpstreamPool(directive, state.placeholders(), isFastCgi);
-        List<HeaderEdit> defaults =
-                new ArrayList<>(List.of(HeaderEdit.set("x-forwarded-host", ValueTemplate.variable("authority"))));
+        List<HeaderEdit> defaults = new ArrayList<>();
+        // The listener sends this header, but not to an auth service, and not over an earlier directive's value.
+        if (directive.name().equals("forward_auth") || state.request().hasChanged("x-forwarded-host")) {
+            defaults.add(HeaderEdit.set("x-forwarded-host", ValueTemplate.variable("authority")));
+        }
         if (pool.usesTls()) {
             defaults.add(HeaderEdit.set("host", ValueTemplate.literal(pool.authority())));
         }
@@ -133,6 +136,7 @@ final class ReverseProxy {
                                         "\\{(upstream_hostport|(rp|http.reverse_proxy).upstream.(hostport|address))}",
                                         pool.authority())
                                 .replaceAll("\\{(rp|http.reverse_proxy).upstream.host}", pool.host())
+                                .replaceAll("\\{(rp|http.reverse_proxy).upstream.port}", pool.port())
                         : value)
                 .toList();
         return new CaddyDirective(line.name(), values, line.children(), line.entry());
@@ -159,6 +163,7 @@ final class ReverseProxy {
                 option.entry().differs("Headgate limits the time for which a stream is idle.");
                 route.put("tunnel-timeout", CaddyValues.timeout(option, Duration.ofMillis(1)));
             }
+            case "stream_buffer_size" -> option.unnecessary("It sizes a buffer within Caddy.");
             case "verbose_logs" -> option.unnecessary("It adds to Caddy's debug log.");
             case "stream_close_delay" -> option.entry().differs("A reload leaves streams open.");
             default -> pool.apply(option);

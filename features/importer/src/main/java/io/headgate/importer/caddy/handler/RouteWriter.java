@@ -73,7 +73,7 @@ public final class RouteWriter {
 
     /** Writes the routes, and moves what they all have in common to the host. */
     public void writeTo(OutputMap host) {
-        if (routes.size() > 1) {
+        if (routes.size() > 1 && !isOneExpressionAndRest()) {
             host.put("route-order", "file");
         }
         if (routes.stream().anyMatch(route -> route.has("match"))) {
@@ -83,6 +83,16 @@ public final class RouteWriter {
         all.addAll(internalRoutes);
         SiteDefaults.extract(all, host);
         host.put("routes", all);
+    }
+
+    /** Whether the routes have the same precedence by default, which prefers a regular expression to no path. */
+    private boolean isOneExpressionAndRest() {
+        return routes.size() == 2
+                && !routes.getLast().has("match")
+                && routes.getFirst().get("match") instanceof OutputMap match
+                && match.get("path") instanceof OutputMap path
+                && path.has("regex")
+                && internalRoutes.stream().noneMatch(route -> route.has("match"));
     }
 
     private void nameTargets(Object value, ConditionalRoute owner) {

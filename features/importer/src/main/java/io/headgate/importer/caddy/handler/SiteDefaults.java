@@ -18,6 +18,10 @@ final class SiteDefaults {
     private static final String OWN_HEADERS =
             "content-.*(?<!policy)|location|etag|last-modified|vary|accept-ranges|cache-control";
 
+    /** Routes that the user adds should have this too, so it belongs to the host even if only one route needs it. */
+    private static final List<OutputMap> BAD_GATEWAY =
+            List.of(OutputMap.of("status", 503).put("as", 502));
+
     private SiteDefaults() {}
 
     static void extract(List<OutputMap> routes, OutputMap host) {
@@ -28,6 +32,7 @@ final class SiteDefaults {
         moveRules(routes, host);
         moveDeferredHeaders(routes, host);
         moveLogs(routes, host);
+        moveCgi(forwarding, host);
         moveDefault("compress", routes, SiteDefaults::mayHaveBody, host);
         moveDefault(
                 "max-body",
@@ -86,6 +91,15 @@ final class SiteDefaults {
                         .add("rules", OutputMap.of("match", onErrors).put("response", removal));
             }
             common.keySet().forEach(deferred(route).map("set")::remove);
+        }
+    }
+
+    /** Gives a host whose pools all run scripts the settings of its first such route. The others keep theirs. */
+    private static void moveCgi(List<OutputMap> forwarding, OutputMap host) {
+        Object cgi = forwarding.size() < 2 ? null : forwarding.getFirst().get("cgi");
+        if (cgi != null && !usesGroups(cgi) && forwarding.stream().allMatch(route -> route.has("cgi"))) {
+            host.put("cgi", cgi);
+            forwarding.stream().filter(route -> cgi.equals(route.get("cgi"))).forEach(route -> route.remove("cgi"));
         }
     }
 
@@ -159,7 +173,8 @@ final class SiteDefaults {
                 .toList();
         counts.entrySet().stream()
                 .max(Map.Entry.comparingByValue())
-                .filter(most -> most.getValue() > exceptions.size() + 1)
+                .filter(most ->
+                        most.getValue() > exceptions.size() + (most.getKey().equals(BAD_GATEWAY) ? 0 : 1))
                 .map(Map.Entry::getKey)
                 .ifPresent(value -> {
                     host.put(key, value);
@@ -192,7 +207,8 @@ final class SiteDefaults {
         return !(route.get("error-pages") instanceof List<?> pages)
                 || pages.stream()
                         .allMatch(page -> page instanceof OutputMap map
-                                && List.of(503L).equals(map.get("status"))
+                                && (List.of(503L).equals(map.get("status"))
+                                        || Long.valueOf(503).equals(map.get("status")))
                                 && !map.has("from-endpoints"));
     }
 }

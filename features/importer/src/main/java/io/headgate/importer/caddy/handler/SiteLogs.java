@@ -1,9 +1,11 @@
 package io.headgate.importer.caddy.handler;
 
+import io.headgate.importer.caddy.request.NoEquivalentException;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.OutputTable;
 import io.headgate.importer.output.ValueTemplate;
+import io.headgate.proxy.accesslog.LogTemplate;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -12,13 +14,12 @@ import java.util.stream.Collectors;
 final class SiteLogs {
     static final String KEY = "access-log";
 
-    /** The fields of Caddy's access log that Headgate has, so that filters and parsers for it keep working. */
-    private static final String FORMAT = "{'level':'info','ts':${time},'logger':'http.log.access',"
-            + "'msg':'handled request',"
-            + "'request':{'remote_ip':'${peer}','client_ip':'${client}','proto':'${protocol}','method':'${method}',"
-            + "'host':'${authority}','uri':'${uri}','headers':{'User-Agent':['${header.user-agent}'],"
-            + "'Referer':['${header.referer}']}},'bytes_read':${request-bytes},'user_id':'${auth.user}',"
-            + "'duration':${duration},'size':${response-bytes},'status':${status}}";
+    /** With single quotes, which need no escapes in the expressions below. */
+    private static final String FORMAT = LogTemplate.CADDY_TEXT.replace('"', '\'');
+
+    /** The variables that have the same value in a log as at the directive. */
+    private static final String APPENDED =
+            "(header|cookie)\\..*|host|authority|client|peer|scheme|endpoint|request-id|tls-cipher|hostname";
 
     private SiteLogs() {}
 
@@ -29,6 +30,40 @@ final class SiteLogs {
                 .distinct()
                 .toList();
         return logs.isEmpty() ? Optional.empty() : Optional.of(logs.size() == 1 ? logs.getFirst() : logs);
+    }
+
+    /**
+     * Applies {@code log_append} to the JSON logs of a branch.
+     *
+     * @throws NoEquivalentException if a log cannot have the value
+     */
+    static void append(CaddyDirective directive, ChainState state) {
+        String text = directive.arg(1);
+        ValueTemplate value = text.matches(
+                        "\\{(upstream_hostport|(rp|http.reverse_proxy).upstream.(hostport|address))}")
+                ? ValueTemplate.variable("endpoint")
+                : state.placeholders().template(state.request().variables().getOrDefault(text, text));
+        if (!(directive.arg(0) + value).matches("[ -~&&[^\"'\\\\]]*")
+                || !directive.arg(0).matches("[\\w.-]+")
+                || !value.variables().allMatch(name -> name.matches(APPENDED))) {
+            throw new NoEquivalentException("Add the field to the log's template.");
+        }
+        directive.translated();
+        Object logs = state.filters().get(KEY);
+        if (logs != null) {
+            state.filters().put(KEY, withField(logs, ",\"" + directive.arg(0) + "\":\"" + value + "\"}"));
+        }
+    }
+
+    private static Object withField(Object logs, String end) {
+        if (logs instanceof List<?> each) {
+            return each.stream().map(log -> withField(log, end)).toList();
+        }
+        if (!(logs instanceof OutputMap log) || "common".equals(log.get("format"))) {
+            return logs;
+        }
+        String format = log.get("format") instanceof OutputMap own ? String.valueOf(own.get("template")) : FORMAT;
+        return log.copy().put("format", json(format.substring(0, format.length() - 1) + end));
     }
 
     private static Optional<OutputMap> translate(CaddyDirective log, SiteContext context) {
@@ -112,7 +147,9 @@ final class SiteLogs {
         return json(format);
     }
 
-    private static OutputMap json(String format) {
-        return OutputMap.of("template", format.replace('\'', '"')).put("escape", "json");
+    private static Object json(String format) {
+        return format.equals(FORMAT)
+                ? "caddy"
+                : OutputMap.of("template", format.replace('\'', '"')).put("escape", "json");
     }
 }

@@ -15,6 +15,7 @@ import io.headgate.importer.match.ConditionalRoute;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.Units;
+import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.source.SourceException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -163,6 +164,11 @@ public final class SiteTranslator {
                     .put("hidden", true)
                     .put("found", ChainOutcome.target(present.route()))
                     .put("fallback", ChainOutcome.target(missing.route()));
+            if (StaticResponses.mayReject(present.body())
+                    && test.path().parts().getLast() instanceof ValueTemplate.Variable) {
+                // Caddy finds the file for /FILE/ too.
+                files.put("canonical-redirects", true);
+            }
             return ChainOutcome.of(OutputMap.of("files", files).source(directive.entry()));
         });
     }
@@ -408,8 +414,15 @@ public final class SiteTranslator {
                     state.filters().put(SiteLogs.KEY, "off");
                 }
             }
-            case "log_name", "log_append" ->
-                directive.unsupported("Give the route its own access-log, or add to the log's template.");
+            case "log_name", "log_append" -> {
+                if (logs == null) {
+                    directive.unnecessary("The site has no access log.");
+                } else if (directive.name().equals("log_append")) {
+                    SiteLogs.append(directive, state);
+                } else {
+                    directive.unsupported("Give the route its own access-log.");
+                }
+            }
             case "push" -> directive.unnecessary("Browsers no longer accept HTTP/2 server push.");
             case "tracing" -> directive.unsupported("Headgate does not export traces.");
             case "map" -> {
@@ -498,6 +511,10 @@ public final class SiteTranslator {
             OutputMap route = server.route();
             Optional<Integer> replaced = server.status();
             if (replaced.isPresent()) {
+                Optional<OutputMap> redirect = server.slashRedirect();
+                if (redirect.isPresent()) {
+                    return Optional.of(ChainOutcome.of(redirect.get()));
+                }
                 OutputMap page =
                         ChainOutcome.target(ChainOutcome.needing(file, route).route());
                 return Optional.of(ChainOutcome.of(StaticResponses.empty(new OutputMap(), replaced.get())
@@ -539,7 +556,11 @@ public final class SiteTranslator {
                         && Objects.equals(
                                 route.map("headers").get("rules"),
                                 page.map("headers").get("rules"));
-        if (statuses.equals(List.of(caddyStatus)) && hasSameHeaders && page.equals(bareError(caddyStatus, state))) {
+        if (hasSameHeaders && page.equals(bareError(caddyStatus, state))) {
+            statuses.stream()
+                    .filter(status -> status != caddyStatus)
+                    .forEach(status -> route.add(
+                            "error-pages", OutputMap.of("status", status).put("as", caddyStatus)));
             return;
         }
         Object status = page.has("files") ? caddyStatus : page.map("respond").get("status");

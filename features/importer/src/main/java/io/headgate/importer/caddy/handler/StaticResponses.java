@@ -9,11 +9,14 @@ import io.headgate.importer.output.ValueTemplate;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Translates {@code respond}, {@code redir} and {@code error}. Stateless. */
 final class StaticResponses {
     private static final int MAX_BODY_LENGTH = 65_536;
     private static final String STATUS = "\\d{3}";
+
+    private static final Pattern ERROR_DETAIL = Pattern.compile("(?<!\\\\)\\{(?:err|http\\.error)\\.(message|id)}");
 
     private StaticResponses() {}
 
@@ -53,6 +56,12 @@ final class StaticResponses {
             } else {
                 option.entry().differs("Headgate keeps the connection open.");
             }
+        }
+        if (state.request().errorStatus() != 0 && ERROR_DETAIL.matcher(body).find()) {
+            directive.entry().differs("An error's message is the text of its status, and its ID that of the request.");
+            body = ERROR_DETAIL
+                    .matcher(body)
+                    .replaceAll(found -> found.group(1).equals("id") ? "{uuid}" : "{err.status_text}");
         }
         ValueTemplate text = ValueTemplate.literal(body);
         try {

@@ -52,7 +52,8 @@ final class UpstreamPool {
             throw directive.invalid("it has no upstream. Is an environment variable missing?");
         }
         for (CaddyDirective transport : directive.children("transport")) {
-            if (!transport.arg(0).equals("http")) {
+            // Headgate always binds the connections of NTLM to their clients.
+            if (!transport.arg(0).matches("http|http_ntlm")) {
                 throw new NoEquivalentException("The importer translates the transports http and fastcgi.");
             }
             // The PROXY header depends on the protocol, which a later option may set.
@@ -178,11 +179,7 @@ final class UpstreamPool {
                 tls().put("server-name", name);
             }
             case "tls_trusted_ca_certs", "tls_trust_pool" -> {
-                CaddyDirective files = option.name().equals("tls_trust_pool") ? option.shifted() : option;
-                if (files.args().size() != 1) {
-                    throw new NoEquivalentException("Put the trusted CAs into one PEM file, and name it on this line.");
-                }
-                tls().put("ca", files.arg(0));
+                trust(option);
             }
             case "versions" -> {
                 if (option.args().contains("h2c") || option.args().equals(List.of("2"))) {
@@ -199,8 +196,10 @@ final class UpstreamPool {
             }
             case "keepalive" -> {
                 if (option.arg(0).equals("off")) {
-                    option.unsupported("Headgate reuses connections. To prevent that, make the endpoint respond with"
-                            + " Connection: close.");
+                    pool.map("timeouts").put("idle", "1s");
+                    option.entry()
+                            .differs("Headgate still reuses a connection that has been idle for less than a second,"
+                                    + " unless the endpoint responds with Connection: close.");
                 } else {
                     pool.map("timeouts").put("idle", CaddyValues.timeout(option, Duration.ofSeconds(1)));
                 }
@@ -224,8 +223,27 @@ final class UpstreamPool {
                     "expect_continue_timeout",
                     "dial_fallback_delay",
                     "max_response_header" -> option.entry().differs("Headgate has its own fixed setting.");
-            default -> option.unsupported("Headgate's HTTP pools have no such setting.");
+            default -> {
+                // These two are the defaults of both servers.
+                if (!String.join(" ", option.words()).matches("tls_renegotiation never|network_proxy none")) {
+                    option.unsupported("Headgate's HTTP pools have no such setting.");
+                }
+            }
         }
+    }
+
+    private void trust(CaddyDirective option) {
+        boolean isPool = option.name().equals("tls_trust_pool");
+        if (isPool && option.arg(0).equals("system")) {
+            tls();
+            return;
+        }
+        List<String> files = new ArrayList<>((isPool ? option.shifted() : option).args());
+        option.children("pem_file").forEach(file -> files.addAll(file.args()));
+        if (files.size() != 1 || (isPool && !option.arg(0).equals("file"))) {
+            throw new NoEquivalentException("Put the trusted CAs into one PEM file, and name it on this line.");
+        }
+        tls().put("ca", files.getFirst());
     }
 
     private static String timeout(CaddyDirective option) {
@@ -309,13 +327,17 @@ final class UpstreamPool {
         return addresses.getFirst().startsWith("unix:") ? "localhost" : addresses.getFirst();
     }
 
+    String port() {
+        return authority().replaceFirst(".*:|^localhost$", "");
+    }
+
     String host() {
         return authority().replaceFirst(":\\d+$", "");
     }
 
     /** Returns a name for the pool. */
     String name() {
-        return addresses.getFirst().replaceFirst("^unix:.*/", "").replaceFirst("\\.sock$", "");
+        return addresses.getFirst().replaceFirst("^unix:.*/", "").replaceFirst("\\.sock$|:443$", "");
     }
 
     /** Returns the pool, after all options have been applied. */

@@ -200,10 +200,13 @@ public final class CaddyMatchers {
     boolean matches(CaddyDirective matcher) {
         List<String> args = matcher.args();
         return switch (matcher.name()) {
-            case "path" -> request.pathMatches(literals(args));
+            case "path" ->
+                request.pathMatches(
+                        literals(args).stream().flatMap(this::withLostSlash).toList());
             case "path_regexp" ->
                 request.pathMatchesRegex(
-                        args.size() > 1 ? args.getFirst() : name, matcher.arg(args.size() > 1 ? 1 : 0));
+                        args.size() > 1 ? args.getFirst() : name,
+                        endWithLostSlash(matcher.arg(args.size() > 1 ? 1 : 0)));
             case "host" -> args.stream().anyMatch(this::host);
             case "method" ->
                 values().isMethod(args.stream()
@@ -226,6 +229,19 @@ public final class CaddyMatchers {
             case "expression" -> new MatcherExpression(this, request, matcher).evaluate();
             default -> throw new NoEquivalentException("Headgate has no condition like " + matcher.name() + ".");
         };
+    }
+
+    /** A restriction on a file that {@code try_files} has found also applies to {@code /FILE/}. */
+    private boolean allowsLostSlash() {
+        return purpose == Purpose.RESTRICTION && request.hasLostSlash();
+    }
+
+    private Stream<String> withLostSlash(String pattern) {
+        return allowsLostSlash() && !pattern.matches(".*[*/]") ? Stream.of(pattern, pattern + "/") : Stream.of(pattern);
+    }
+
+    private String endWithLostSlash(String regex) {
+        return allowsLostSlash() ? regex.replaceAll("(?<![\\\\/])\\$(?=[|)]|$)", "/?\\$") : regex;
     }
 
     private List<String> literals(List<String> values) {
@@ -280,8 +296,16 @@ public final class CaddyMatchers {
         return switch (protocol) {
             case "http", "https" -> request.origin().isTls() == protocol.equals("https");
             case "grpc" -> header("content-type", List.of("application/grpc*"));
-            default -> throw new NoEquivalentException("Headgate cannot match the HTTP version.");
+            case "http/1.0", "http/1.1" -> hasVersion(WholeRegex.quote(protocol.toUpperCase(Locale.ROOT)));
+            case "http/1.0+" -> true;
+            case "http/1.1+" -> hasVersion("HTTP/(?:1\\.1|2)");
+            case "http/2", "http/2+" -> hasVersion("HTTP/2");
+            default -> false; // Headgate has no HTTP/3, and in Caddy no request has any other protocol.
         };
+    }
+
+    private boolean hasVersion(String regex) {
+        return request.facts().holdsForText(ValueTemplate.variable("protocol"), regex);
     }
 
     private boolean header(String field, List<String> values) {

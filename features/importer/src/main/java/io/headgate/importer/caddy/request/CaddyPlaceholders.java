@@ -78,6 +78,7 @@ public final class CaddyPlaceholders {
             entry("system.hostname", "hostname"),
             entry("tls_cipher", "tls-cipher"),
             entry("tls.cipher_suite", "tls-cipher"),
+            entry("time.now.common_log", "time-local"),
             entry("uuid", "request-id"));
 
     private static final Map<Integer, String> STATUS_TEXTS = Map.ofEntries(
@@ -260,12 +261,10 @@ public final class CaddyPlaceholders {
                 }
                 yield ValueTemplate.variable("encoded-uri");
             }
-            case "orig_path" -> {
-                if (!path.stripped().isEmpty()) {
-                    throw missing(name);
-                }
-                yield CaddyRequest.PATH;
-            }
+            case "orig_path" ->
+                path.stripped().isEmpty()
+                        ? CaddyRequest.PATH
+                        : request.facts().group("original-path", ValueTemplate.variable("uri"), "([^?]*).*", 1);
             case "port" -> request.origin().hasDefaultPort() ? ValueTemplate.EMPTY : ValueTemplate.variable("port");
             case "tls_client_subject", "tls_client_issuer", "tls_client_fingerprint" ->
                 clientCertificate(name, name.substring("tls_client_".length()));
@@ -279,6 +278,17 @@ public final class CaddyPlaceholders {
                                         .entry("TLSv1.3", ValueTemplate.literal("tls1.3"))
                                         .build());
             case "time.now.unix" -> request.facts().group("unix-time", ValueTemplate.variable("time"), "([0-9]+).*", 1);
+            case "time.now.unix_ms" ->
+                request.facts()
+                        .lookUp(
+                                "unix-millis",
+                                new OutputTable(ValueTemplate.variable("time"))
+                                        .pattern(
+                                                "([0-9]+)\\.([0-9]+)",
+                                                ValueTemplate.variable("1").plus(ValueTemplate.variable("2")))
+                                        .build());
+            case "time.now.year" -> request.facts().group("year", ValueTemplate.variable("time-iso"), "([0-9]+)-.*", 1);
+            case "file.ext", "path.file.ext" -> pathPart("extension", ".*(\\.[^./]*)");
             case "file", "path.file" -> pathPart("file", ".*/([^/]*)");
             case "dir", "path.dir" -> pathPart("dir", "(.*/)[^/]*");
             case "remote" -> expand("{remote_host}:{remote_port}", depth);

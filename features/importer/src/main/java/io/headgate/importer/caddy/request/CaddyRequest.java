@@ -64,6 +64,7 @@ public final class CaddyRequest {
     private @Nullable ValueTemplate matchedFile;
     private int errorStatus;
     private boolean hasUser;
+    private boolean hasLostSlash;
 
     public CaddyRequest(Origin origin, PathFacts facts) {
         this.origin = origin;
@@ -88,6 +89,7 @@ public final class CaddyRequest {
         copy.matchedFile = matchedFile;
         copy.errorStatus = errorStatus;
         copy.hasUser = hasUser;
+        copy.hasLostSlash = hasLostSlash;
         return copy;
     }
 
@@ -144,6 +146,11 @@ public final class CaddyRequest {
         }
     }
 
+    /** Whether a directive has changed the request header with this name, in lower case. */
+    public boolean hasChanged(String name) {
+        return changedHeaders.contains(name) || removedPrefixes.stream().anyMatch(name::startsWith);
+    }
+
     /** Returns the value of a request header, if the last directive that changed it has set it as a whole. */
     Optional<ValueTemplate> valueSetFor(String name) {
         return Optional.ofNullable(setHeaders.get(name.toLowerCase(Locale.ROOT)));
@@ -159,7 +166,7 @@ public final class CaddyRequest {
             throw new NoEquivalentException(HeaderText.ADVICE);
         }
         String lowerCase = name.toLowerCase(Locale.ROOT);
-        if (changedHeaders.contains(lowerCase) || removedPrefixes.stream().anyMatch(lowerCase::startsWith)) {
+        if (hasChanged(lowerCase)) {
             throw new NoEquivalentException("Headgate would read " + name + " before a directive changes it.");
         }
         return lowerCase;
@@ -238,9 +245,21 @@ public final class CaddyRequest {
             if (template.parts().isEmpty()) {
                 template = ValueTemplate.literal("/").plus(template);
             }
+            hasLostSlash &=
+                    template.parts().getLast().equals(path.template().parts().getLast());
             path = new RewrittenPath(template, path.stripped());
         }
         query = newQuery;
+    }
+
+    /** Records that the path names a file that {@code try_files} has found, for which Caddy removes a final slash. */
+    public void foundFile() {
+        hasLostSlash = path.template().parts().getLast() instanceof ValueTemplate.Variable;
+    }
+
+    /** Whether the client's path may end in a slash that Caddy's no longer has. */
+    public boolean hasLostSlash() {
+        return hasLostSlash;
     }
 
     /** Removes a prefix from the path, and returns whether it had it. */
@@ -260,6 +279,12 @@ public final class CaddyRequest {
     Optional<RegexMatch> searchPath(String source) {
         if (path.cannotEndLike(source)) {
             return Optional.empty();
+        }
+        Optional<Boolean> decided = hasTestedFiles() ? path.matchesByDirectory(source, facts) : Optional.empty();
+        if (decided.isPresent()) {
+            // Such an expression has no groups.
+            return decided.filter(matches -> matches)
+                    .map(_ -> new RegexMatch(PathFacts.regex(source, /* ignoreCase= */ false), null));
         }
         Optional<SearchRegex> traced = path.template().isLiteral() ? Optional.empty() : path.traceBack(source);
         if (traced.isPresent()) {

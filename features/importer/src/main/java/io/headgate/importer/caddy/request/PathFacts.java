@@ -18,11 +18,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -302,7 +305,15 @@ public final class PathFacts {
     }
 
     private static String alternatives(List<PathGlob> globs) {
-        return globs.stream().map(glob -> "^" + glob.regex() + "$").collect(joining("|"));
+        Set<String> regexes = globs.stream().map(PathGlob::regex).collect(Collectors.toCollection(LinkedHashSet::new));
+        // A pattern and the same one with a final slash become one alternative.
+        Predicate<String> hasSlashVariant = regex -> !regex.endsWith("/") && regexes.contains(regex + "/");
+        return regexes.stream()
+                .filter(regex -> !regex.endsWith("/")
+                        || !regexes.contains(regex.substring(0, regex.length() - 1))
+                        || regex.endsWith("//"))
+                .map(regex -> "^" + regex + (hasSlashVariant.test(regex) ? "/?$" : "$"))
+                .collect(joining("|"));
     }
 
     static SearchRegex regex(String source, boolean ignoreCase) {

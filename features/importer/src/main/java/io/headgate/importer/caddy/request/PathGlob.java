@@ -4,12 +4,16 @@ import io.headgate.importer.match.KnownText;
 import io.headgate.importer.match.Truth;
 import io.headgate.importer.output.WholeRegex;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /**
  * A pattern of Caddy's {@code path} matcher, which ignores case. A star at one end, or at both, matches any text. In
  * any other pattern it matches within one segment.
  */
 record PathGlob(String pattern) {
+    private static final Pattern IN_DIRECTORY = Pattern.compile("/(?:[\\w./-]*/)?\\*[\\w.-]+");
+    private static final Pattern BELOW_ANY = Pattern.compile("\\*[\\w.-]+/\\*");
+
     PathGlob {
         pattern = pattern.toLowerCase(Locale.ROOT);
     }
@@ -79,13 +83,22 @@ record PathGlob(String pattern) {
         return start == Truth.ALWAYS && !isPrefix() ? Truth.DEPENDS : start;
     }
 
+    /** Whether this is for the files of one directory, and the other needs a directory that is not above them. */
+    private boolean lacksDirectoryOf(PathGlob other) {
+        return IN_DIRECTORY.matcher(pattern).matches()
+                && BELOW_ANY.matcher(other.pattern).matches()
+                && !pattern.substring(0, pattern.lastIndexOf('/') + 1).contains(other.pattern.replace("*", ""));
+    }
+
     /** Whether the pattern matches the paths that another one matches. */
     Truth matches(PathGlob other) {
         if (equals(other)) {
             return Truth.ALWAYS;
         }
         if ((!end().endsWith(other.end()) && !other.end().endsWith(end()))
-                || (known().isComplete() && other.matches(known()) == Truth.NEVER)) {
+                || (known().isComplete() && other.matches(known()) == Truth.NEVER)
+                || lacksDirectoryOf(other)
+                || other.lacksDirectoryOf(this)) {
             return Truth.NEVER;
         }
         if (isSuffix() && other.isSuffix()) {

@@ -28,6 +28,8 @@ record RewrittenPath(ValueTemplate template, String stripped) {
     private static final Pattern LITERAL_END = Pattern.compile(
             "((?:\\\\.|[^\\\\])*?)(?:(%1$s)|\\((?:\\?:)?(%1$s(?:\\|%1$s)*)\\))".formatted("(?:[\\w/-]|\\\\[./-])++"));
 
+    private static final Pattern DIRECTORY_AND_END = Pattern.compile("\\^(/[\\w/-]+)/\\.\\*(\\\\\\.\\w+)(?:/\\?)?\\$");
+
     static final String REST = "path";
     static final RewrittenPath ORIGINAL = new RewrittenPath(ValueTemplate.variable(REST), "");
 
@@ -167,6 +169,28 @@ record RewrittenPath(ValueTemplate template, String stripped) {
             return Optional.empty();
         }
         return Optional.of(globs);
+    }
+
+    /**
+     * Decides an expression such as {@code ^/a/.*\.html$} by its directory, if the path has the right end in any case.
+     * Otherwise it still tests the directory, so that the candidates of {@code try_files} share that condition.
+     */
+    Optional<Boolean> matchesByDirectory(String regex, PathFacts facts) {
+        Matcher form = DIRECTORY_AND_END.matcher(regex);
+        if (!form.matches() || !stripped.isEmpty() || (suffix().isEmpty() && !equals(ORIGINAL))) {
+            return Optional.empty();
+        }
+        String added = template.parts().getLast() instanceof ValueTemplate.Literal(var text) ? text : "";
+        if (!added.isEmpty() && (!added.endsWith(form.group(2).replace("\\", "")) || added.lastIndexOf('/') > 0)) {
+            return Optional.empty();
+        }
+        boolean isBelow = facts.matches(PathFacts.regex("^" + form.group(1) + "/", /* ignoreCase= */ false));
+        if (added.isEmpty()) {
+            return isBelow ? Optional.empty() : Optional.of(false);
+        }
+        return Optional.of(isBelow
+                || (added.startsWith("/")
+                        && facts.matches(PathFacts.regex("^" + form.group(1) + "$", /* ignoreCase= */ false))));
     }
 
     /** Returns the expression that tests the client's path as the given one tests this path. */
