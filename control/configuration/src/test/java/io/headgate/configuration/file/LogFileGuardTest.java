@@ -62,6 +62,7 @@ class LogFileGuardTest {
                 "path: shared/new/access_log, format: { template: x } | true",
                 "path: anywhere | false",
                 "path: '-', format: combined | false",
+                "path: '-', format: caddy | false",
                 "syslog: { address: 'unix:run/log' } | false",
             })
     void logsAreAccepted(String log, boolean hasNodeFiles) {
@@ -74,6 +75,7 @@ class LogFileGuardTest {
             value = {
                 "path: a.log, format: combined | true | outside the directories that node.files allows",
                 "path: a.log, format: { template: x } | false | Add the log's directory to node.files",
+                "path: a.log, format: caddy | false | Add the log's directory to node.files",
                 "path: shared/ca.pem, format: { template: x } | true | a name that ends in .log",
                 "path: shared/link.log, format: { template: x } | true | a name that ends in .log",
                 "path: shared/data/a.log, format: common | true | inside a data directory",
