@@ -131,7 +131,16 @@ final class SandboxedComparison {
             return new Result(Verdict.BROKEN, server.name() + " did not start\n" + Files.readString(log));
         }
         List<ImportProbe> probes = generator.probes(listeners(imported, backendPorts), requests);
-        List<ProbeOutcome> before = send(probes);
+        List<ProbeClient.Response> responses = send(probes);
+        boolean mirrors = !source.find("(?m)^\\s*mirror /").isEmpty();
+        if (mirrors) {
+            // A copy may arrive after the response. On this signal, nginx finishes its copies and exits.
+            new ProcessBuilder("sh", "-c", "kill -QUIT " + original.pid())
+                    .start()
+                    .waitFor();
+            Await.until("the original to finish its copies", () -> !original.isAlive());
+        }
+        List<ProbeOutcome> before = outcomes(responses);
         ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
         Await.until("the original to exit", () -> ProbeListener.openPorts().equals(backendPorts));
 
@@ -140,7 +149,18 @@ final class SandboxedComparison {
             return new Result(Verdict.DIFFERENT, "Headgate did not start\n" + problems);
         }
         awaitCertificates(imported.managedNames(), generator.usesClientCertificates());
-        return judge(imported, translation.err(), probes, before, send(probes));
+        responses = send(probes);
+        if (mirrors) {
+            int expected = before.stream()
+                    .mapToInt(outcome -> outcome.forwarded().size())
+                    .sum();
+            try {
+                Await.until("Headgate's copies", () -> recorded.size() >= expected);
+            } catch (AssertionError _) {
+                // The report names the requests that are missing.
+            }
+        }
+        return judge(imported, translation.err(), probes, before, outcomes(responses));
     }
 
     /** Headgate is ready before its local CA has issued the certificates. */
@@ -312,17 +332,21 @@ final class SandboxedComparison {
         return node.isAlive() ? "" : Files.readString(log);
     }
 
-    private List<ProbeOutcome> send(List<ImportProbe> probes) throws IOException, GeneralSecurityException {
+    private List<ProbeClient.Response> send(List<ImportProbe> probes) throws IOException, GeneralSecurityException {
         recorded.clear();
         var client = new ProbeClient(
                 probes.stream().map(ImportProbe::certificate).distinct().toList());
-        List<ProbeClient.Response> responses = IntStream.range(0, probes.size())
+        return IntStream.range(0, probes.size())
                 .boxed()
                 .gather(Gatherers.mapConcurrent(CONCURRENT_PROBES, id -> client.send(probes.get(id), id)))
                 .toList();
+    }
+
+    /** Pairs each response with the requests that the backends have recorded for its probe. */
+    private List<ProbeOutcome> outcomes(List<ProbeClient.Response> responses) {
         Map<String, List<BackendRequest>> byId = recorded.stream()
                 .collect(Collectors.groupingBy(request -> request.headers().getOrDefault(EchoBackend.ID_HEADER, "")));
-        return IntStream.range(0, probes.size())
+        return IntStream.range(0, responses.size())
                 .mapToObj(id -> new ProbeOutcome(responses.get(id), byId.getOrDefault(String.valueOf(id), List.of())))
                 .toList();
     }
