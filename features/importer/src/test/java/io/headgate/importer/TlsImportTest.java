@@ -88,6 +88,7 @@ final class TlsImportTest {
             {; key_type rsa4096; }; a.com                              | key-type: rsa-4096
             a.com; tls {; issuer acme {; disable_http_challenge; }; }  | challenges: [tls-alpn-01]
             {; on_demand_tls {; ask http://a/b; }; }; https://; tls {; on_demand; } | on-demand: { ask: http://a/b }
+            *.a.com; tls internal {; on_demand; }                      | tls: local
             {; auto_https disable_certs; }; a.com                      | /etc/headgate/certificates/a.com.crt
             a.com                                                      | redirect-to-https: 308
             a.com:8443                                                 | https://${host}:8443${uri}

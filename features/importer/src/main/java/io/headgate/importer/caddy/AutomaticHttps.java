@@ -45,17 +45,23 @@ final class AutomaticHttps {
             return tls;
         }
         Optional<String> ask = name.startsWith("*") ? onDemandUrl(site) : Optional.empty();
-        if (name.equals(SiteAddress.ANY_HOST) && ask.isEmpty()) {
-            return tls;
+        boolean isWildcard = name.startsWith("*") && ask.isEmpty();
+        if (!name.equals(SiteAddress.ANY_HOST) || ask.isPresent()) {
+            tls.put("issuer", issuer(site, name, isWildcard));
         }
-        tls.put("issuer", issuer(site, name, /* isWildcard= */ name.startsWith("*") && ask.isEmpty()));
+        for (CaddyDirective onDemand : isWildcard ? site.tlsOptions("on_demand") : List.<CaddyDirective>of()) {
+            if (LOCAL.equals(tls.get("issuer"))) {
+                onDemand.entry().differs("The local CA issues one wildcard certificate for these names.");
+            } else {
+                onDemand.unsupported("Headgate needs a URL that allows each name. Set tls.on-demand.ask.");
+            }
+        }
         ask.ifPresent(url -> tls.put("on-demand", OutputMap.of("ask", url)));
         return tls;
     }
 
     private Optional<String> onDemandUrl(CaddySite site) {
-        List<CaddyDirective> onDemand = site.tlsOptions("on_demand");
-        if (onDemand.isEmpty()) {
+        if (site.tlsOptions("on_demand").isEmpty()) {
             return Optional.empty();
         }
         Optional<String> url = Optional.empty();
@@ -71,11 +77,7 @@ final class AutomaticHttps {
                 }
             }
         }
-        url = url.filter(each -> each.matches("https?://[!-~]+"));
-        if (url.isEmpty()) {
-            onDemand.getFirst().unsupported("Headgate needs a URL that allows each name. Set tls.on-demand.ask.");
-        }
-        return url;
+        return url.filter(each -> each.matches("https?://[!-~]+"));
     }
 
     private String issuer(CaddySite site, String name, boolean isWildcard) {

@@ -208,6 +208,9 @@ final class HaproxyVerdicts {
             return file.sections("frontend", "backend", "listen").stream()
                     .noneMatch(proxy -> proxy.all("option").contains(line) && proxy.isHttp());
         }
+        if (keyword.matches("errorfiles?|errorloc\\d*|http-error")) {
+            return file.sections("frontend", "backend", "listen").stream().noneMatch(HaproxySection::isHttp);
+        }
         String required = keyword.equals("email-alert")
                 ? "email-alert mailers .*"
                 : keyword.equals("lua-prepend-path")
@@ -243,10 +246,10 @@ final class HaproxyVerdicts {
                     && !line.entry().hasVerdict()
                     && line.word(0).matches("(req|rsp)i?(add|rep)|stats")) {
                 line.entry().unnecessary("HAProxy ignores it in TCP mode.");
-            } else if (!line.entry().hasVerdict() && isCustomPageForBadRequests(line, file)) {
-                line.entry().unsupported(OWN_RESPONSE);
             } else if (!line.entry().hasVerdict() && (LegacyRules.action(line).isPresent() || isIdle(line, file))) {
                 line.entry().unnecessary("It has no effect on any request.");
+            } else if (!line.entry().hasVerdict() && isCustomPageForBadRequests(line, file)) {
+                line.entry().unsupported(OWN_RESPONSE);
             } else if (!line.entry().hasVerdict() || line.is("stats admin")) {
                 String text = String.join(" ", line.words()).replaceAll("\\s", " ");
                 RULES.stream()

@@ -3,6 +3,7 @@ package io.headgate.importer.nginx;
 import io.headgate.importer.match.SearchRegex;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
+import io.headgate.importer.nginx.syntax.NginxValues;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.source.OutsideLinks;
 import java.nio.file.Path;
@@ -25,8 +26,6 @@ final class NginxTranslation {
     static final String IMPLIED = "implied";
 
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{?(\\w+)");
-
-    static final Pattern NAMED_GROUP = Pattern.compile("\\(\\?P?[<']([A-Za-z_]\\w*)");
 
     /** Directives whose arguments have no effect on the output. */
     private static final Pattern CACHING_OR_LOGGING =
@@ -81,7 +80,7 @@ final class NginxTranslation {
         top.own("split_clients").forEach(split -> splits.put(variableOf(split), split));
         for (NginxDirective map : top.own("map")) {
             map.children().stream()
-                    .flatMap(row -> NAMED_GROUP.matcher(row.name()).results())
+                    .flatMap(row -> NginxValues.NAMED_GROUP.matcher(row.name()).results())
                     .forEach(group -> tablesByGroup.putIfAbsent(group.group(1).toLowerCase(Locale.ROOT), map));
             if (!map.children("volatile").isEmpty()) {
                 volatileTables.add(map);
@@ -106,7 +105,7 @@ final class NginxTranslation {
 
     private static Stream<String> variablesDefined(NginxDirective directive) {
         Stream<String> groups = Stream.concat(Stream.of(directive.name()), directive.args().stream())
-                .flatMap(word -> NAMED_GROUP.matcher(word).results())
+                .flatMap(word -> NginxValues.NAMED_GROUP.matcher(word).results())
                 .map(group -> group.group(1));
         return Stream.concat(
                 groups,

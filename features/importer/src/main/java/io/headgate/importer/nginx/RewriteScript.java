@@ -8,6 +8,7 @@ import io.headgate.importer.nginx.UntranslatableException.UndecidablePathExcepti
 import io.headgate.importer.nginx.catalog.DirectiveCatalog;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
+import io.headgate.importer.nginx.syntax.NginxValues;
 import io.headgate.importer.output.ValueTemplate;
 import java.util.List;
 import java.util.Locale;
@@ -351,9 +352,8 @@ final class RewriteScript {
         List<String> variables = Stream.concat(
                         test.children("set").stream().map(set -> set.arg(0)),
                         test.args().stream()
-                                .flatMap(word -> NginxTranslation.NAMED_GROUP
-                                        .matcher(word)
-                                        .results())
+                                .flatMap(word ->
+                                        NginxValues.NAMED_GROUP.matcher(word).results())
                                 .map(group -> "$" + group.group(1)))
                 .toList();
         return leavesSettings(test)
@@ -375,8 +375,7 @@ final class RewriteScript {
         return leavesSettings(test)
                 && !test.children().isEmpty()
                 && IfConditions.words(test).stream()
-                        .noneMatch(word ->
-                                NginxTranslation.NAMED_GROUP.matcher(word).find())
+                        .noneMatch(word -> NginxValues.NAMED_GROUP.matcher(word).find())
                 && test.children().stream().allMatch(kind);
     }
 

@@ -6,6 +6,7 @@ import io.headgate.importer.match.SearchRegex;
 import io.headgate.importer.match.Truth;
 import io.headgate.importer.nginx.LookupTable.Row;
 import io.headgate.importer.nginx.syntax.NginxDirective;
+import io.headgate.importer.nginx.syntax.NginxValues;
 import io.headgate.importer.output.ValueTemplate;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -82,7 +83,7 @@ final class ScriptIndex {
     private static boolean areAlike(NginxDirective one, NginxDirective other) {
         return one.name().equals("if")
                 && other.name().equals("if")
-                && other.args().stream().noneMatch(NginxTranslation.NAMED_GROUP.asPredicate())
+                && other.args().stream().noneMatch(NginxValues.NAMED_GROUP.asPredicate())
                 && contents(one).equals(contents(other));
     }
 

@@ -13,6 +13,7 @@ import io.headgate.importer.nginx.LocationOrder.Candidate;
 import io.headgate.importer.nginx.NginxListeners.NginxListener;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
+import io.headgate.importer.nginx.syntax.NginxValues;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.tls.ClientAuthSettings;
@@ -80,7 +81,7 @@ final class ServerTranslator {
                 .forEach(location -> namedLocations.putIfAbsent(location.arg(0), scope.enter(location)));
         scope.own("server_name").stream()
                 .flatMap(names -> names.args().stream())
-                .flatMap(name -> NginxTranslation.NAMED_GROUP.matcher(name).results())
+                .flatMap(name -> NginxValues.NAMED_GROUP.matcher(name).results())
                 .forEach(group -> hostCaptures.put(group.group(1).toLowerCase(Locale.ROOT), ValueTemplate.EMPTY));
     }
 

@@ -2,6 +2,7 @@ package io.headgate.importer.haproxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.importer.source.Finding;
 import io.headgate.importer.source.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -167,6 +168,19 @@ final class DeployedFormsTest {
                 .contains("error-pages: [{ status: 400, content-type: a/b, body: sorry }]");
         assertThat(imported.result().findings())
                 .anyMatch(finding -> finding.message().endsWith(difference));
+    }
+
+    @Test
+    void errorPagesAreUnnecessaryIfAllProxiesAreInTcpMode() throws IOException {
+        Files.writeString(directory.resolve("bad.http"), "HTTP/1.0 400 Bad\r\n\r\nsorry");
+
+        ImportedProxy imported =
+                ImportedProxy.listen(directory, "mode tcp\nerrorfile 400 bad.http\nerrorfile 503 bad.http");
+
+        assertThat(imported.result().findings())
+                .filteredOn(finding -> finding.directive().startsWith("errorfile"))
+                .extracting(Finding::verdict)
+                .containsExactly(Verdict.UNNECESSARY, Verdict.UNNECESSARY);
     }
 
     @ParameterizedTest

@@ -3,6 +3,7 @@ package io.headgate.importer.nginx.catalog;
 import static io.headgate.importer.nginx.catalog.DirectiveCatalog.pattern;
 
 import io.headgate.importer.nginx.syntax.NginxDirective;
+import io.headgate.importer.nginx.syntax.NginxValues;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -115,7 +116,6 @@ public final class InertDirectives {
     private static final Pattern LAZY = pattern("split_clients geoip* perl_set js_set js_var keyval secure_link*");
 
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{?(\\w+)");
-    private static final Pattern NAMED_GROUP = Pattern.compile("\\(\\?P?[<']([A-Za-z_]\\w*)");
 
     private InertDirectives() {}
 
@@ -200,7 +200,9 @@ public final class InertDirectives {
                 Stream.concat(
                         variables(directive.lastArg()),
                         directive.children().stream()
-                                .flatMap(row -> NAMED_GROUP.matcher(row.name()).results())
+                                .flatMap(row -> NginxValues.NAMED_GROUP
+                                        .matcher(row.name())
+                                        .results())
                                 .map(group -> key(group.group(1))));
             case "geo", "split_clients" -> variables(directive.lastArg());
             case "perl_set", "js_set", "js_var" -> variables(directive.arg(0));

@@ -10,6 +10,9 @@ import java.util.regex.Pattern;
 
 /** Parses nginx's numbers, sizes, times and networks. A malformed one is an error of its directive. Stateless. */
 public final class NginxValues {
+    /** The start of a named group in a regular expression, which defines a variable. Its group is the name. */
+    public static final Pattern NAMED_GROUP = Pattern.compile("\\(\\?P?[<']([A-Za-z_]\\w*)");
+
     private static final Pattern SIZE = Pattern.compile("([0-9]{1,18})([kmg]?)");
     private static final Pattern TIME_PART = Pattern.compile("([0-9]{1,11})(ms|[smhdwMy]?) *");
 
