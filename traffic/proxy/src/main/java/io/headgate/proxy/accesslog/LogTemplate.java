@@ -36,9 +36,10 @@ public final class LogTemplate {
     /** The fields of Caddy's access log that Headgate has, so that filters and parsers for it keep working. */
     public static final String CADDY_TEXT = ("{'level':'info','ts':${time},'logger':'http.log.access',"
                     + "'msg':'handled request',"
-                    + "'request':{'remote_ip':'${peer}','client_ip':'${client}','proto':'${protocol}','method':'${method}',"
-                    + "'host':'${authority}','uri':'${uri}','headers':{'User-Agent':['${header.user-agent}'],"
-                    + "'Referer':['${header.referer}']}},'bytes_read':${request-bytes},'user_id':'${auth.user}',"
+                    + "'request':{'remote_ip':'${peer}','client_ip':'${client}','proto':'${protocol}',"
+                    + "'method':'${method}','host':'${authority}','uri':'${uri}',"
+                    + "'headers':{'User-Agent':['${header.user-agent}'],'Referer':['${header.referer}']}},"
+                    + "'bytes_read':${request-bytes},'user_id':'${auth.user}',"
                     + "'duration':${duration},'size':${response-bytes},'status':${status}}")
             .replace('\'', '"');
 
