@@ -46,7 +46,8 @@ public final class ConfigCommit {
     @Option(
             names = "--force",
             description = "Apply the change even if it leaves a host without endpoints for new clients, drains the"
-                    + " last site, or removes a subscription with undelivered events, which are then discarded.")
+                    + " last site, mixes an import with other objects, or removes a subscription with undelivered"
+                    + " events, which are then discarded.")
     private boolean force;
 
     @Option(

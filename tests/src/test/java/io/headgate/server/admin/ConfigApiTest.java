@@ -170,7 +170,7 @@ class ConfigApiTest {
                 .returns(409, HttpResponse::statusCode)
                 .extracting(HttpResponse::body)
                 .asString()
-                .contains("this import has other listeners");
+                .contains("this import is of another server");
     }
 
     @Test

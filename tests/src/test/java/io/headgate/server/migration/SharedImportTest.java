@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class SharedImportTest {
     private static final String SHOP = "server { listen 8601; deny 10.0.0.1; return 204; }";
+    private static final String ADMIN = "server { listen 127.0.0.1:8080; server_name admin.test; return 204; }";
 
     @TempDir
     private Path directory = Path.of("");
@@ -74,8 +75,8 @@ final class SharedImportTest {
         String otherPort = imported("nginx", "server { listen 8602; return 200; }");
         String otherName = imported("nginx", "server { listen 8601; } server { listen 8601; server_name wiki.test; }");
 
-        assertThat(rejected(otherPort)).contains("has other listeners", "replace hosts/*", "--prune");
-        assertThat(rejected(otherName, "--dry-run")).contains("has other hosts", "replace hosts/*");
+        assertThat(rejected(otherPort)).contains("of another server", "replace hosts/*", "--prune");
+        assertThat(rejected(otherName, "--dry-run")).contains("of another server", "replace hosts/*");
 
         accepted(otherName, "--force");
         accepted(otherPort, "--prune");
@@ -122,7 +123,28 @@ final class SharedImportTest {
                     # Imported from Caddyfile.
                     listeners: { private: { bind: "127.0.0.1:8602" } }
                     hosts: { admin.test: { routes: [{ respond: { status: 204 } }] } }
-                    """)).contains("on the listeners of both");
+                    """)).contains("serve hosts/admin.test on listeners/http, listeners/https");
+    }
+
+    @Test
+    void aPrivateSiteIsNotServedOnAListenerThatTheNewVersionLacks() throws IOException {
+        accepted(imported("nginx", ADMIN + "server { listen 80; server_name www.test; return 200; }"));
+        String next = imported("nginx", ADMIN);
+
+        assertThat(rejected(next)).contains("would mix", "on listeners/http.");
+
+        accepted(next, "--prune");
+    }
+
+    @Test
+    void aPrivateSiteThatTheNewVersionLacksIsNotServedOnItsNewListener() throws IOException {
+        accepted(imported("nginx", ADMIN + "server { listen 127.0.0.1:8080; server_name db.test; return 200; }"));
+        accepted(imported("nginx", "keepalive_timeout 9s; " + ADMIN));
+        String next = imported("nginx", ADMIN.replace("listen", "listen 80; listen"));
+
+        assertThat(rejected(next)).contains("serve hosts/db.test on listeners/http.");
+
+        accepted(next, "--remove", "hosts/db.test");
     }
 
     @Test
