@@ -1,6 +1,7 @@
 package io.headgate.server.traffic;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.headgate.configuration.ConfigReader;
@@ -18,12 +19,20 @@ import java.net.ConnectException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.PortUnreachableException;
+import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
+import java.net.StandardSocketOptions;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.NetworkChannel;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,11 +45,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests {@code bind: ipv4:PORT} with real sockets. */
+/** Tests {@code bind: ipv4:PORT} and changes of a listener's address with real sockets. */
 @EnabledOnOs(OS.LINUX)
 @Tag("slow")
 final class Ipv4ListenerTest {
     private static final InetAddress IPV4 = InetAddress.ofLiteral("127.0.0.1");
+    private static final InetAddress OTHER_IPV4 = InetAddress.ofLiteral("127.0.0.2");
     private static final InetAddress IPV6 = InetAddress.ofLiteral("::1");
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -56,18 +66,35 @@ final class Ipv4ListenerTest {
     }
 
     private ConfigResult read(String listeners) {
-        return ConfigReader.read(
-                "front.yaml", """
+        return read(listeners, endpoint.getLocalPort());
+    }
+
+    private ConfigResult read(String listeners, int endpointPort) {
+        return ConfigReader.read("front.yaml", """
+            drain: %s
             listeners: { %s }
             pools: { app: { endpoints: ["127.0.0.1:%d"] } }
             hosts: { "*": { routes: [{ respond: { status: 204 } }] } }
-            """.formatted(listeners.replace("PORT", "" + port), endpoint.getLocalPort()));
+            """.formatted(
+                        listeners.contains("tcp") ? "0s" : "30s", listeners.replace("PORT", "" + port), endpointPort));
     }
 
-    private ProxySnapshot snapshot(String protocol, String host) throws IOException {
+    /** Compiles a listener for each of the space-separated hosts. The first one is always named {@code a0}. */
+    private ProxySnapshot snapshot(String protocol, String hosts) throws IOException {
+        return snapshot(protocol, hosts, endpoint.getLocalPort());
+    }
+
+    private ProxySnapshot snapshot(String protocol, String hosts, int endpointPort) throws IOException {
         boolean isHttp = protocol.equals("http");
-        String own = "a: { bind: '%s:PORT', protocol: %s%s }".formatted(host, protocol, isHttp ? "" : ", pool: app");
-        ConfigResult result = read(isHttp ? own : own + ", b: { bind: '127.0.0.1:" + FreePorts.next() + "' }");
+        String keys = isHttp ? "" : ", pool: app";
+        List<String> listeners = new ArrayList<>();
+        for (String host : hosts.split(" ", -1)) {
+            listeners.add("a%d: { bind: '%s:PORT', protocol: %s%s }".formatted(listeners.size(), host, protocol, keys));
+        }
+        if (!isHttp) {
+            listeners.add("b: { bind: '127.0.0.1:" + FreePorts.next() + "' }");
+        }
+        ConfigResult result = read(String.join(", ", listeners), endpointPort);
         assertThat(result).isInstanceOf(ConfigResult.Valid.class);
         return new SnapshotCompiler("", PersistenceSecretSource.lasting(new byte[32]))
                 .compile(((ConfigResult.Valid) result).configuration(), ++revision);
@@ -121,6 +148,82 @@ final class Ipv4ListenerTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"EPOLL, http", "NIO, http", "EPOLL, tcp", "EPOLL, udp"})
+    void aReloadMovesBetweenAWildcardAndTheAddressesThatItCovers(IoTransport transport, String protocol)
+            throws IOException {
+        assumeTrue(NetworkInterface.getByInetAddress(IPV6) != null);
+        try (var proxy = new Proxy(2, transport, _ -> {})) {
+            for (String hosts : List.of("[::]", "ipv4 [::1]", "[::]", "127.0.0.1", "ipv4", "127.0.0.1 [::1]", "[::]")) {
+                proxy.swap(snapshot(protocol, hosts));
+                assertAcceptsOnly(protocol, hosts);
+            }
+        }
+    }
+
+    private void assertAcceptsOnly(String protocol, String hosts) throws IOException {
+        assertAccepts(protocol, hosts.isEmpty() || hosts.contains("["));
+        assertThat(accepts(protocol, OTHER_IPV4)).as(hosts).isEqualTo(!hosts.contains("127.0.0.1"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"http, 127.0.0.1, 127.0.0.2", "tcp, ipv4, ::1", "udp, 127.0.0.1, 127.0.0.2"})
+    void aWildcardIsRejectedIfAnotherSocketHasThePortOnOneAddress(String protocol, String before, String taken)
+            throws IOException {
+        assumeTrue(NetworkInterface.getByInetAddress(IPV6) != null);
+        try (var proxy = new Proxy(2, IoTransport.EPOLL, _ -> {});
+                NetworkChannel other = protocol.equals("udp") ? DatagramChannel.open() : ServerSocketChannel.open()) {
+            proxy.swap(snapshot(protocol, before));
+            // With this option, as in another Headgate, the kernel would let the listener bind.
+            other.setOption(StandardSocketOptions.SO_REUSEPORT, true)
+                    .bind(new InetSocketAddress(InetAddress.ofLiteral(taken), port));
+
+            assertThatIOException()
+                    .isThrownBy(() -> proxy.swap(snapshot(protocol, "[::]")))
+                    .withMessageContaining("Address already in use");
+
+            assertThat(accepts(protocol, IPV4)).isTrue();
+        }
+    }
+
+    @Test
+    void tcpConnectionsAreDrainedOnlyIfTheirListenerLosesItsAddress() throws IOException {
+        assumeTrue(NetworkInterface.getByInetAddress(IPV6) != null);
+        try (var proxy = new Proxy(1, IoTransport.EPOLL, _ -> {});
+                var server = new ServerSocket(0, 2, IPV4)) {
+            server.setSoTimeout((int) TIMEOUT.toMillis());
+            proxy.swap(snapshot("tcp", "ipv4 [::1]", server.getLocalPort()));
+            try (var kept = new Socket(IPV4, port);
+                    Socket keptUpstream = server.accept()) {
+                for (String hosts : List.of("", "[::]", "127.0.0.1", "ipv4 [::1]")) {
+                    proxy.swap(snapshot("tcp", hosts, server.getLocalPort()));
+                }
+                try (var drained = new Socket(IPV6, port);
+                        var _ = server.accept()) {
+                    proxy.swap(snapshot("tcp", "0.0.0.0", server.getLocalPort()));
+                    assertThat(nextByte(drained)).isEqualTo(-1);
+                }
+
+                // Every earlier drain timeout has expired by now.
+                keptUpstream.getOutputStream().write(7);
+                assertThat(nextByte(kept)).isEqualTo(7);
+
+                proxy.swap(snapshot("tcp", "[::1]", server.getLocalPort()));
+                assertThat(nextByte(kept)).isEqualTo(-1);
+            }
+        }
+    }
+
+    /** Returns -1 if the connection was closed or reset. */
+    private static int nextByte(Socket socket) throws IOException {
+        socket.setSoTimeout((int) TIMEOUT.toMillis());
+        try {
+            return socket.getInputStream().read();
+        } catch (SocketException _) {
+            return -1;
+        }
+    }
+
     @Test
     void aTcpListenerHasIpv6OnlyWithAnIpv6Address() throws IOException {
         assumeTrue(NetworkInterface.getByInetAddress(IPV6) != null);
@@ -130,17 +233,31 @@ final class Ipv4ListenerTest {
         }
     }
 
-    @Test
-    void anUnansweredUdpSessionDoesNotKeepThePortFromTheNewSockets() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"ipv4, '', 127.0.0.2", "'', [::], ::1", "'', ipv4, 127.0.0.2", "127.0.0.1, ipv4, 127.0.0.1"})
+    void replacedUdpSocketsSendTheirRepliesAndLeaveNewClientsToTheNewOnes(String before, String after, String to)
+            throws IOException {
+        assumeTrue(NetworkInterface.getByInetAddress(IPV6) != null);
+        InetAddress address = InetAddress.ofLiteral(to);
         try (var proxy = new Proxy(1, IoTransport.EPOLL, _ -> {});
                 var client = new DatagramSocket()) {
-            proxy.swap(snapshot("udp", "ipv4"));
-            client.send(new DatagramPacket(new byte[1], 1, IPV4, port));
-            endpoint.receive(new DatagramPacket(new byte[1], 1));
+            proxy.swap(snapshot("udp", before));
+            assertThat(relays(address)).isTrue(); // A listener without any reply drains for only a second.
+            client.connect(address, port);
+            client.setSoTimeout((int) TIMEOUT.toMillis());
+            var request = new DatagramPacket(new byte[] {7}, 1);
+            client.send(request);
+            endpoint.receive(request);
 
-            proxy.swap(snapshot("udp", ""));
+            proxy.swap(snapshot("udp", after));
 
-            assertThat(relays(IPV4)).isTrue();
+            for (int i = 0; i < 8; i++) {
+                assertThat(relays(address)).isTrue();
+            }
+            endpoint.send(request);
+            var reply = new DatagramPacket(new byte[1], 1);
+            client.receive(reply);
+            assertThat(reply.getData()).containsExactly(7);
         }
     }
 
@@ -151,9 +268,15 @@ final class Ipv4ListenerTest {
         "http, ipv4, ipv4",
         "tcp, [::], ipv4",
         "udp, '', ipv4",
-        "udp, ipv4, ipv4"
+        "udp, ipv4, ipv4",
+        "http, [::], ipv4 [::1]",
+        "http, ipv4 [::1], [::]",
+        "tcp, [::], 127.0.0.1",
+        "tcp, 127.0.0.1, ipv4",
+        "udp, '', 127.0.0.1",
+        "udp, 127.0.0.1, ''"
     })
-    void aHandoverTakesOnlySocketsOfTheRightIpVersions(
+    void aHandoverTakesOnlySocketsOfTheRightAddressAndIpVersions(
             String protocol, String before, String after, @TempDir Path directory) throws IOException {
         assumeTrue(NetworkInterface.getByInetAddress(IPV6) != null);
         Path path = directory.resolve("handover");
@@ -174,7 +297,7 @@ final class Ipv4ListenerTest {
             old.releaseSockets();
             next.resumeDatagrams(List.of());
 
-            assertAccepts(protocol, !after.equals("ipv4"));
+            assertAcceptsOnly(protocol, after);
         }
     }
 

@@ -59,7 +59,7 @@ public final class InheritedSockets implements AutoCloseable {
 
         boolean suits(boolean acceptsIpv6) {
             InetAddress bound = ((InetSocketAddress) address).getAddress();
-            return bound instanceof Inet6Address ? acceptsIpv6 : !(acceptsIpv6 && bound.isAnyLocalAddress());
+            return bound.isAnyLocalAddress() && bound instanceof Inet6Address == acceptsIpv6;
         }
     }
 
@@ -139,14 +139,23 @@ public final class InheritedSockets implements AutoCloseable {
         return free.get().stream().anyMatch(socket -> socket.serves(kind, configured));
     }
 
+    /** Returns the addresses of the sockets on a port that have not been taken. A dual-stack socket has {@code ::}. */
+    public List<InetAddress> addresses(Kind kind, int port) {
+        var wildcard = new InetSocketAddress(port);
+        return free.get().stream()
+                .filter(socket -> socket.serves(kind, wildcard))
+                .map(socket -> ((InetSocketAddress) socket.address).getAddress())
+                .toList();
+    }
+
     /** Gives away those of a listener that is configured to this address; the caller owns their descriptors. */
     public List<Integer> take(Kind kind, InetSocketAddress configured) {
         return take(socket -> socket.serves(kind, configured));
     }
 
     /**
-     * Like {@link #take(Kind, InetSocketAddress)}. For a wildcard address, it leaves the sockets that would make the
-     * listener accept IPv6 clients against its configuration, or miss them.
+     * Like {@link #take(Kind, InetSocketAddress)}. For a wildcard address, it leaves the sockets of single addresses,
+     * and those that would make the listener accept IPv6 clients against its configuration, or miss them.
      */
     public List<Integer> take(Kind kind, InetSocketAddress configured, boolean acceptsIpv6) {
         return take(socket -> socket.serves(kind, configured)

@@ -32,8 +32,10 @@ import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.uring.IoUringChannelOption;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.DatagramSocket;
 import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.StandardProtocolFamily;
@@ -89,16 +91,41 @@ final class ListenSocketFactory {
     /**
      * Fails if another process uses the listener's port. The workers' own bind would not detect that: they set
      * {@code SO_REUSEPORT}, which also lets processes of the same user share the port.
+     *
+     * @param replaced the listeners that close when this one opens. It may take their ports, and the inherited ones
      */
-    void requireFree(Listener listener) throws IOException {
-        if (listener.socketFile() != null || inherited.has(kind(listener), listener.bind())) {
+    void requireFree(Listener listener, List<Listener> replaced) throws IOException {
+        if (listener.socketFile() != null) {
+            return;
+        }
+        List<InetAddress> own = new ArrayList<>(
+                inherited.addresses(kind(listener), listener.bind().getPort()));
+        replaced.stream().filter(listener::hasPortOf).forEach(other -> own.add(other.socketAddress()));
+        InetAddress wanted = listener.socketAddress();
+        if (isCovered(wanted, own)) {
             return;
         }
         try {
-            BindRetry.patiently(() -> probe(listener)).close();
+            if (own.isEmpty() || !wanted.isAnyLocalAddress()) {
+                BindRetry.patiently(() -> probe(listener)).close();
+                return;
+            }
+            // A probe would collide with Headgate's own sockets.
+            for (InetAddress used :
+                    KernelSocketTable.addresses(kind(listener), listener.bind().getPort())) {
+                if (Listener.covers(wanted, used) && !isCovered(used, own)) {
+                    throw new BindException("Address already in use on "
+                            + AddressText.of(
+                                    new InetSocketAddress(used, listener.bind().getPort())));
+                }
+            }
         } catch (IOException e) {
             throw cannotBind(listener, listener.bind(), e);
         }
+    }
+
+    private static boolean isCovered(InetAddress address, List<InetAddress> socketAddresses) {
+        return socketAddresses.stream().anyMatch(socketAddress -> Listener.covers(socketAddress, address));
     }
 
     private static Closeable probe(Listener listener) throws IOException {
@@ -194,6 +221,11 @@ final class ListenSocketFactory {
         public void close() {
             all.forEach(ListenSocket::close);
         }
+
+        @Override
+        public void remove() {
+            all.forEach(ListenSocket::remove);
+        }
     }
 
     /** Binds the listener's sockets without accepting, because the workers have not adopted the listener yet. */
@@ -239,7 +271,7 @@ final class ListenSocketFactory {
         }
     }
 
-    /** Leaves out sockets of other IP versions than the listener would bind now. New ones share the port with them. */
+    /** Leaves out sockets of other addresses or IP versions than the listener's. New ones share the port with them. */
     private List<Integer> takeInherited(Listener listener) {
         if (!inherited.has(kind(listener), listener.bind())) {
             return List.of();

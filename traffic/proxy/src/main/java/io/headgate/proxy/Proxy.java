@@ -20,7 +20,6 @@ import io.headgate.proxy.l4.UdpSessionHandover;
 import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.route.Listener;
 import io.headgate.proxy.route.ProxySnapshot;
-import io.headgate.proxy.route.UdpListener;
 import io.headgate.proxy.stats.ConnectionActivity;
 import io.headgate.proxy.stats.ProxyEvent;
 import io.headgate.proxy.stats.ProxyStats;
@@ -241,9 +240,7 @@ public final class Proxy implements AutoCloseable {
             }
         }
         for (Listener listener : opened) {
-            if (before.listeners().stream().noneMatch(other -> isOnPortOf(other, listener))) {
-                sockets.requireFree(listener);
-            }
+            sockets.requireFree(listener, closed);
         }
         List<ListenSocketFactory.Bound> bound = new ArrayList<>();
         // A listener that changes address keeps its name, so its new sockets are registered with the workers only after
@@ -294,16 +291,6 @@ public final class Proxy implements AutoCloseable {
 
     private static boolean passesThrough(Listener listener) {
         return listener instanceof HttpListener http && http.passthrough() != null;
-    }
-
-    /** Returns whether both listeners bind the same address, or all. UDP and TCP ports are separate namespaces. */
-    private static boolean isOnPortOf(Listener other, Listener listener) {
-        InetSocketAddress one = other.bind();
-        InetSocketAddress two = listener.bind();
-        boolean areWildcards =
-                one.getAddress().isAnyLocalAddress() && two.getAddress().isAnyLocalAddress();
-        return (areWildcards ? one.getPort() == two.getPort() : one.equals(two))
-                && other instanceof UdpListener == listener instanceof UdpListener;
     }
 
     /**

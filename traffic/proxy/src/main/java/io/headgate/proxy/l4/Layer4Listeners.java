@@ -62,7 +62,9 @@ public final class Layer4Listeners {
 
     private TcpWorkerListener adopt(TcpListener next) {
         TcpWorkerListener running = tcp.get(next.name());
-        if (running == null || !running.listener().sharesSocketsWith(next)) {
+        if (running == null
+                || !(running.listener().sharesSocketsWith(next)
+                        || running.listener().overlaps(next))) {
             return new TcpWorkerListener(worker, next, worker.listenerStats(next.name()));
         }
         running.adopt(next);
@@ -72,11 +74,15 @@ public final class Layer4Listeners {
     private UdpWorkerListener adopt(UdpListener next) {
         UdpWorkerListener running = udp.get(next.name());
         if (running == null || !running.listener().sharesSocketsWith(next)) {
-            udp.values().forEach(other -> other.yieldTo(next));
             return new UdpWorkerListener(worker, next, worker.listenerStats(next.name()));
         }
         running.adopt(next);
         return running;
+    }
+
+    /** Returns whether a configured listener has the port of {@code removed} on one of its addresses. */
+    boolean hasSuccessor(UdpListener removed) {
+        return udp.values().stream().anyMatch(running -> running.listener().overlaps(removed));
     }
 
     TcpSyscalls syscalls() {

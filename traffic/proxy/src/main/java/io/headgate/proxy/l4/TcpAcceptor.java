@@ -152,6 +152,15 @@ public final class TcpAcceptor extends TimerWheel.Timer implements ListenSocket,
         }
     }
 
+    /** Stops accepting. Established connections are not drained if their listener continues on another socket. */
+    @Override
+    public void remove() {
+        if (workerListener != null && workerListener.equals(listeners.tcp(listener))) {
+            workerListener = null;
+        }
+        close();
+    }
+
     /** Stops accepting. Established connections continue until the listener's drain timeout. */
     @Override
     public void close() {

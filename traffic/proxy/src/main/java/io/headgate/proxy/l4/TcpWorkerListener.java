@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One worker's state for a {@link TcpListener}: admits connections and starts their relays. Confined to that worker's
- * event loop. Lives while the listener keeps its name and address, and then until its last connection has closed.
+ * event loop. Lives while the listener keeps its name and its port on some address, and then until its last
+ * connection has closed.
  */
 public final class TcpWorkerListener extends TimerWheel.Timer {
     /**

@@ -15,6 +15,7 @@ import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.unix.FileDescriptor;
 import io.netty.channel.unix.Socket;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
@@ -114,6 +115,23 @@ final class UdpListenSocket implements EpollIoHandle {
         isReading = reads;
         flush();
         subscribe();
+    }
+
+    /**
+     * Makes the kernel deliver no more datagrams, by connecting the socket to itself. It keeps those that are queued,
+     * and can still send replies. No other process may be using the socket.
+     *
+     * @return false if that failed, as it does without a loopback interface
+     */
+    boolean stopReceiving() {
+        InetAddress own = local.getAddress();
+        try {
+            return socket.connect(new InetSocketAddress(
+                    own.isAnyLocalAddress() ? InetAddress.ofLiteral("127.0.0.1") : own, local.getPort()));
+        } catch (IOException e) {
+            worker.connectionError(e);
+            return false;
+        }
     }
 
     private void subscribe() {

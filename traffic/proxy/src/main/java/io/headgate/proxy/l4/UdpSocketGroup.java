@@ -67,6 +67,14 @@ public final class UdpSocketGroup implements ListenSocket {
         }
     }
 
+    @Override
+    public void remove() {
+        if (workerListener != null && listeners.hasSuccessor(workerListener.listener())) {
+            workerListener.yieldPort();
+        }
+        close();
+    }
+
     /** Stops opening sessions. The sockets stay open until the sessions that use them have ended. */
     @Override
     public void close() {

@@ -93,13 +93,14 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
         listener = next;
     }
 
-    /** Notes a listener of the next configuration, whose datagrams must not go to these sockets while they drain. */
-    void yieldTo(UdpListener next) {
-        // The kernel prefers an IPv4 socket to a dual-stack one.
-        skipsDrain |= listener.isIpv4Only()
-                && !next.isIpv4Only()
-                && next.bind().getAddress().isAnyLocalAddress()
-                && next.bind().getPort() == listener.bind().getPort();
+    /**
+     * Leaves new datagrams to the sockets that replace this listener's. The kernel would otherwise keep delivering
+     * them here during the drain, because it prefers an IPv4 socket to a dual-stack one and one address to a wildcard.
+     */
+    void yieldPort() {
+        for (UdpListenSocket socket : sockets) {
+            skipsDrain |= !socket.stopReceiving();
+        }
     }
 
     UdpListener listener() {

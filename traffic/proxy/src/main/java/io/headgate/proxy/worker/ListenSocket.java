@@ -12,4 +12,9 @@ public interface ListenSocket {
 
     /** Stops accepting new clients. */
     void close();
+
+    /** Like {@link #close}, when the worker has adopted a configuration that does not use this socket. */
+    default void remove() {
+        close();
+    }
 }

@@ -471,7 +471,7 @@ public final class ProxyWorker {
     public void stopListening(String listener) {
         ListenSocket listenSocket = listenSockets.remove(listener);
         if (listenSocket != null) {
-            listenSocket.close();
+            listenSocket.remove();
         }
     }
 
