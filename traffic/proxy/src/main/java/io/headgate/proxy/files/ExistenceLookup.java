@@ -30,26 +30,30 @@ record ExistenceLookup(SiteLookup search, boolean followsFixedLinks) implements 
             String path = search.paths().get(i);
             Candidate candidate = search.site().candidates().get(i);
             int escapes = directory.escapes();
-            if (!path.equals(SiteLookup.UNSERVABLE) && exists(directory, path, candidate)) {
+            if (!path.equals(SiteLookup.UNSERVABLE) && exists(directory, path, candidate, /* anywhere= */ false)) {
                 return new FileLookupResult.Exists(directory.realDirectory());
             }
             if (candidate.literal() && directory.escapes() > escapes) {
-                return FileLookupResult.Forbidden.FIXED_LINK_OUTSIDE_ROOT;
+                if (!followsFixedLinks) {
+                    return new FileLookupResult.FixedLink(i == search.paths().size() - 1);
+                }
+                if (exists(directory, path, candidate, /* anywhere= */ true)) {
+                    return new FileLookupResult.ExistsOutside();
+                }
             }
         }
         return directory.escapes() > 0 ? Missing.LINK_OUTSIDE_ROOT : Missing.NO_FILE;
     }
 
-    private boolean exists(FileRoot.Resolved directory, String path, Candidate candidate) throws IOException {
-        if (search.site().canonicalRedirects() && path.endsWith("/") && !takesDirectory(candidate)) {
-            return directory.isRegularFile(FilePaths.withoutFinalSlashes(path));
-        }
-        try (Target target =
-                candidate.literal() && followsFixedLinks ? directory.findAnywhere(path) : directory.find(path)) {
+    private boolean exists(FileRoot.Resolved directory, String path, Candidate candidate, boolean anywhere)
+            throws IOException {
+        boolean dropsSlash = search.site().canonicalRedirects() && path.endsWith("/") && !takesDirectory(candidate);
+        String name = dropsSlash ? FilePaths.withoutFinalSlashes(path) : path;
+        try (Target target = anywhere ? directory.findAnywhere(name) : directory.find(name)) {
             Kind kind = target == null ? null : target.kind();
             return kind == Kind.DIRECTORY
                     ? takesDirectory(candidate)
-                    : kind == Kind.REGULAR_FILE && !path.endsWith("/");
+                    : kind == Kind.REGULAR_FILE && !name.endsWith("/");
         }
     }
 

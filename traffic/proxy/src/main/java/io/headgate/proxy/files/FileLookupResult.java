@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 sealed interface FileLookupResult
         permits StaticFile,
                 FileLookupResult.Exists,
+                FileLookupResult.ExistsOutside,
+                FileLookupResult.FixedLink,
                 FileLookupResult.WrongSlash,
                 FileLookupResult.Index,
                 FileLookupResult.NoIndex,
@@ -15,6 +17,16 @@ sealed interface FileLookupResult
                 FileLookupResult.Failed {
     /** A file or directory that was not opened, and the real path of its root. */
     record Exists(String realRoot) implements FileLookupResult {}
+
+    /** A file or directory that a file test has found by following a link out of the root. */
+    record ExistsOutside() implements FileLookupResult {}
+
+    /**
+     * A fixed name that is a link out of the root. It ends the search, because it may be a maintenance page.
+     *
+     * @param isLast whether there is no later candidate
+     */
+    record FixedLink(boolean isLast) implements FileLookupResult {}
 
     /** A directory for a request whose path lacks the final slash, or a regular file for one that has it. */
     record WrongSlash() implements FileLookupResult {}
@@ -36,10 +48,6 @@ sealed interface FileLookupResult
     }
 
     record Forbidden(LocalResponse response) implements FileLookupResult {
-        /** Ends a search at a fixed name, such as that of a maintenance page, which must not be passed over. */
-        static final Forbidden FIXED_LINK_OUTSIDE_ROOT =
-                new Forbidden(LocalResponse.error(404, Missing.LINK_OUTSIDE_ROOT.reason()));
-
         static final Forbidden UNREADABLE = new Forbidden(LocalResponse.error(403, "file-permission"));
     }
 
@@ -62,6 +70,6 @@ sealed interface FileLookupResult
 
     /** Returns whether another request may use this result, as far as a non-blocking check can determine. */
     default boolean isReusable() {
-        return !(this instanceof Failed || this instanceof Forbidden);
+        return !(this instanceof Failed || this instanceof Forbidden || this instanceof FixedLink);
     }
 }

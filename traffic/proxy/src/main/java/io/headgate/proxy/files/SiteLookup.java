@@ -44,7 +44,7 @@ record SiteLookup(StaticSite site, List<String> paths, boolean endsInSlash, List
                 return result;
             }
             if (candidate.literal() && directory.escapes() > escapes) {
-                return FileLookupResult.Forbidden.FIXED_LINK_OUTSIDE_ROOT;
+                return new FileLookupResult.FixedLink(i == paths.size() - 1);
             }
         }
         return directory.escapes() > 0 ? Missing.LINK_OUTSIDE_ROOT : Missing.NO_FILE;

@@ -23,6 +23,9 @@ public final class StaticFileFilter implements HttpFilter {
             new FilterResult.Respond(LocalResponse.error(405, "file-method").with("allow", "GET, HEAD"));
     private static final LocalResponse NO_INDEX = LocalResponse.error(403, "no-index");
 
+    /** Stands in for a maintenance page. Caches and crawlers would take a 404 for every URL as permanent. */
+    private static final LocalResponse UNSERVABLE_LINK = LocalResponse.error(503, "link-outside-root");
+
     private final StaticSite site;
     private final @Nullable HttpFilter found;
     private final boolean followsFixedLinks;
@@ -97,8 +100,11 @@ public final class StaticFileFilter implements HttpFilter {
         return switch (result) {
             case StaticFile file -> serve(request, file);
             case FileLookupResult.WrongSlash _ -> redirect(request);
-            case FileLookupResult.Forbidden(var response) ->
-                found == null ? respondOrPass(request, response) : new FilterResult.Respond(response);
+            case FileLookupResult.Forbidden(var response) -> reject(request, response);
+            case FileLookupResult.FixedLink(var isLast) ->
+                isLast && fallback == null && request.poolName() == null
+                        ? missing(request, FileLookupResult.Missing.LINK_OUTSIDE_ROOT.reason())
+                        : reject(request, UNSERVABLE_LINK);
             case FileLookupResult.Index(var directory, var name) -> {
                 String path = (directory == null ? requestPath(request) : directory) + name;
                 var target = new InternalRedirect(path, /* query= */ null, /* route= */ null);
@@ -110,11 +116,21 @@ public final class StaticFileFilter implements HttpFilter {
                 request.count(FileCounter.FAILED);
                 yield new FilterResult.Respond(response);
             }
-            case FileLookupResult.Exists _ -> {
-                request.count(FileCounter.FOUND);
-                yield Objects.requireNonNull(found).onRequest(request);
+            case FileLookupResult.Exists _ -> exists(request);
+            case FileLookupResult.ExistsOutside link -> {
+                request.attach(link);
+                yield exists(request);
             }
         };
+    }
+
+    private FilterResult exists(FilterContext request) {
+        request.count(FileCounter.FOUND);
+        return Objects.requireNonNull(found).onRequest(request);
+    }
+
+    private FilterResult reject(FilterContext request, LocalResponse response) {
+        return found == null ? respondOrPass(request, response) : new FilterResult.Respond(response);
     }
 
     private FilterResult withoutIndex(FilterContext request, String path) {
@@ -150,9 +166,13 @@ public final class StaticFileFilter implements HttpFilter {
         if (fallback != null) {
             return fallback.onRequest(request);
         }
-        return request.poolName() != null
-                ? FilterResult.CONTINUE
-                : new FilterResult.Respond(LocalResponse.error(404, reason));
+        if (request.poolName() != null) {
+            return FilterResult.CONTINUE;
+        }
+        // A maintenance page is often its own marker, which an earlier route's test has followed out of the root.
+        boolean isLinkedPage = reason.equals(FileLookupResult.Missing.LINK_OUTSIDE_ROOT.reason())
+                && !request.attachments(FileLookupResult.ExistsOutside.class).isEmpty();
+        return new FilterResult.Respond(isLinkedPage ? UNSERVABLE_LINK : LocalResponse.error(404, reason));
     }
 
     private static FilterResult passOrReject(FilterContext request) {

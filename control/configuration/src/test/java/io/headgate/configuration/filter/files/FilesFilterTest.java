@@ -305,11 +305,33 @@ final class FilesFilterTest {
 
         server.serve(routes);
         assertThat(List.of(get("/test"), get("/none"), get("/page"), get("/down")))
-                .containsExactly("503 file-exists", "200 app", "404 link-outside-root", "200 app");
+                .containsExactly("503 file-exists", "200 app", "503 link-outside-root", "200 app");
 
         server.serveShared(routes);
         assertThat(List.of(get("/test"), get("/none"), get("/page"), get("/down")))
-                .containsExactly("404 link-outside-root", "200 app", "404 link-outside-root", "200 app");
+                .containsExactly("503 link-outside-root", "200 app", "503 link-outside-root", "200 app");
+    }
+
+    @Test
+    void aLinkOutOfTheRootGets503OnlyWhereItStandsInForOtherContent(@TempDir Path outside) throws Exception {
+        Files.createSymbolicLink(root.resolve("down"), Files.writeString(outside.resolve("page"), "secret"));
+        String errorPage = "error-pages: [{ status: 503, internal-redirect: /down }]";
+        server.serve(
+                "match: { path: /entry }, files: { root: ROOT, try: [/down, /index.html] }",
+                "match: { path: /fallback }, files: { root: ROOT, path: /down, fallback: 410 }",
+                "match: { path: /pool }, files: { root: ROOT, path: /down }, pool: app",
+                "match: { path: /as-page }, files: { root: ROOT, path: /down, found: 503 }, " + errorPage,
+                "match: { path: /as-route }, files: { root: ROOT, path: /down, found: /only }",
+                "match: { path: /only }, files: { root: ROOT, path: /down }",
+                "match: { path: /last }, files: { root: ROOT, try: [/none, /down] }",
+                "files: ROOT");
+
+        for (String path : List.of("/entry", "/fallback", "/pool", "/as-page", "/as-route")) {
+            assertThat(get(path)).as(path).isEqualTo("503 link-outside-root");
+        }
+        for (String path : List.of("/only", "/last", "/down")) {
+            assertThat(get(path)).as(path).isEqualTo("404 link-outside-root");
+        }
     }
 
     @Test
