@@ -424,6 +424,7 @@ pools:
     retry-budget: { percent: 20%, min-per-second: 3 }
     panic: 50%
     when-all-down: use-all
+    error-statuses: nginx
     timeouts: { connect: 2s, idle: 60s, read: 5m }
     endpoints:
       east: ["10.0.1.10:9000", { address: "10.0.1.11:9000", weight: 2, drain: true }]

@@ -67,6 +67,7 @@ final class RecordBuildersTest {
             retry-budget: { min-per-second: 7 }
             when-all-down: refuse
             close-when-down: true
+            error-statuses: nginx
             timeouts: { idle: 7s }
             follows: orders
             endpoints: { east: ["127.0.0.1:2"] }

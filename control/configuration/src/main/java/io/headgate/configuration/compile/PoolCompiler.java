@@ -22,6 +22,7 @@ import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.preamble.ProxyProtocolHeader;
 import io.headgate.proxy.resolve.EndpointDestination;
+import io.headgate.proxy.upstream.ErrorStatuses;
 import io.headgate.proxy.upstream.Pool;
 import io.headgate.proxy.upstream.Pool.HealthCheck;
 import io.headgate.proxy.upstream.UpstreamTls;
@@ -123,7 +124,12 @@ final class PoolCompiler {
                 new Pool.RetryBudgetPolicy(
                         config.retryBudget().percent(), config.retryBudget().minPerSecond()),
                 config.closeWhenDown(),
-                certificateForwarding(config.forwardClientCertificate()));
+                certificateForwarding(config.forwardClientCertificate()),
+                switch (config.errorStatuses()) {
+                    case HEADGATE -> ErrorStatuses.HEADGATE;
+                    case NGINX -> ErrorStatuses.NGINX;
+                    case CADDY -> ErrorStatuses.CADDY;
+                });
     }
 
     /** Settings without a client certificate get the pool's, so a health check with its own CA still presents it. */

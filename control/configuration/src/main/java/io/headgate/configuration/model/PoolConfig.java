@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  * @param panicPercent below this share of healthy endpoints, health is ignored and all are used, {@code 0..100};
  *     0: never
  * @param closeWhenDown whether an endpoint's connections are closed when it turns unhealthy
+ * @param errorStatuses the proxy whose statuses a request gets if no endpoint accepts it
  * @param rateLimits names of the limits on the requests to all endpoints together
- * @param endpoints no address twice; without any, requests get 503 and connections are closed
+ * @param endpoints no address twice; without any, requests get an error and connections are closed
  * @param srvNames the sources of further endpoints, which are added to {@code endpoints} while the pool is served
  * @param follows its tie to a data store; null: none
  */
@@ -50,6 +51,7 @@ public record PoolConfig(
         int panicPercent,
         WhenAllDown whenAllDown,
         boolean closeWhenDown,
+        StatusConvention errorStatuses,
         Timeouts timeouts,
         List<String> rateLimits,
         List<EndpointConfig> endpoints,
@@ -62,6 +64,7 @@ public record PoolConfig(
     public static final Protocol DEFAULT_PROTOCOL = Protocol.HTTP1;
     public static final Duration DEFAULT_SLOW_START = Duration.ZERO;
     public static final WhenAllDown DEFAULT_WHEN_ALL_DOWN = WhenAllDown.USE_ALL;
+    public static final StatusConvention DEFAULT_ERROR_STATUSES = StatusConvention.HEADGATE;
 
     public PoolConfig {
         if (!slowStart.isZero()) {
@@ -95,6 +98,7 @@ public record PoolConfig(
                 .panicPercent(panicPercent)
                 .whenAllDown(whenAllDown)
                 .closeWhenDown(closeWhenDown)
+                .errorStatuses(errorStatuses)
                 .timeouts(timeouts)
                 .rateLimits(rateLimits)
                 .endpoints(endpoints)
@@ -192,11 +196,23 @@ public record PoolConfig(
         }
     }
 
+    /** A proxy's choice of statuses for requests that no endpoint accepts. */
+    public enum StatusConvention implements ConfigKeyword {
+        HEADGATE,
+        NGINX,
+        CADDY;
+
+        @Override
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
     /** The behaviour when no endpoint is available. */
     public enum WhenAllDown implements ConfigKeyword {
         /** Uses all endpoints, regardless of their health. */
         USE_ALL("use-all"),
-        /** Responds with 503. */
+        /** Responds with an error. */
         REFUSE("refuse");
 
         private final String word;
@@ -347,6 +363,7 @@ public record PoolConfig(
         private int panicPercent = DEFAULT_PANIC_PERCENT;
         private WhenAllDown whenAllDown = DEFAULT_WHEN_ALL_DOWN;
         private boolean closeWhenDown;
+        private StatusConvention errorStatuses = DEFAULT_ERROR_STATUSES;
         private Timeouts timeouts = Timeouts.DEFAULT;
         private List<String> rateLimits = List.of();
         private List<EndpointConfig> endpoints = List.of();
@@ -428,6 +445,11 @@ public record PoolConfig(
             return this;
         }
 
+        public Builder errorStatuses(StatusConvention errorStatuses) {
+            this.errorStatuses = errorStatuses;
+            return this;
+        }
+
         public Builder timeouts(Timeouts timeouts) {
             this.timeouts = timeouts;
             return this;
@@ -471,6 +493,7 @@ public record PoolConfig(
                     panicPercent,
                     whenAllDown,
                     closeWhenDown,
+                    errorStatuses,
                     timeouts,
                     rateLimits,
                     endpoints,

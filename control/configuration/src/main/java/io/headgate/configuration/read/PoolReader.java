@@ -15,6 +15,7 @@ import io.headgate.configuration.model.PoolConfig.Limits;
 import io.headgate.configuration.model.PoolConfig.Protocol;
 import io.headgate.configuration.model.PoolConfig.ProxyProtocol;
 import io.headgate.configuration.model.PoolConfig.RetryBudget;
+import io.headgate.configuration.model.PoolConfig.StatusConvention;
 import io.headgate.configuration.model.PoolConfig.Timeouts;
 import io.headgate.configuration.model.PoolConfig.Tls;
 import io.headgate.configuration.model.PoolConfig.WhenAllDown;
@@ -159,6 +160,7 @@ final class PoolReader {
         if (closeWhenDown) {
             checkCloseWhenDown(section, entry.name(), check != null);
         }
+        var statuses = section.word("error-statuses", PoolConfig.DEFAULT_ERROR_STATUSES, StatusConvention.values());
         List<String> rateLimits = section.read("rate-limits", List.of(), limitNames::referEach);
         var follows = DataStoreReader.follows(section, dataStores);
         boolean mayBeEmpty = isFilled.test(entry.name());
@@ -219,6 +221,7 @@ final class PoolReader {
                 .panicPercent(panic)
                 .whenAllDown(whenAllDown)
                 .closeWhenDown(closeWhenDown)
+                .errorStatuses(statuses)
                 .timeouts(timeouts)
                 .rateLimits(rateLimits)
                 .endpoints(servers)

@@ -85,6 +85,11 @@ public final class RouteTestbed implements AutoCloseable {
         return serve(host, /* morePools= */ "", /* topLevel= */ "", /* ownSite= */ "");
     }
 
+    /** Serves a host with further pools. */
+    public void serve(String host, String pools) throws Exception {
+        serve(host, pools.indent(2), /* topLevel= */ "", /* ownSite= */ "");
+    }
+
     /**
      * Serves a host at the site east, which is the initial writer of {@code orders}. The pools {@code both} and {@code
      * tied} have {@code app} there, and {@code slow} has {@code stuck}. All have {@code shadow} at west, which is

@@ -390,6 +390,7 @@ final class ProxyPass {
         settings.putAll(pools.settings(scope, module));
         // nginx's read timeout, which the route has as per-try-timeout, also bounds each pause within a body.
         settings.map("timeouts").put("read", "per-try");
+        settings.put("error-statuses", "nginx");
         return pools.pool(pass, url.destination(), defaultPort, settings);
     }
 

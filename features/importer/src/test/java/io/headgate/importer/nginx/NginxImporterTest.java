@@ -55,8 +55,9 @@ final class NginxImporterTest extends NginxImportFixture {
                 x-accel-expires, x-accel-limit-rate] } }
                     routes: [{ pool: localhost-3000, buffer: true, max-body: 1MiB }]  # nginx.conf:4: location /
                 pools:
-                  localhost-3000: { timeouts: { connect: 1m, read: per-try }, endpoints: ["127.0.0.1:3000"] }\
-                  # nginx.conf:5
+                  # nginx.conf:5: proxy_pass http://127.0.0.1:3000
+                  localhost-3000: { timeouts: { connect: 1m, read: per-try }, error-statuses: nginx,\
+                 endpoints: ["127.0.0.1:3000"] }
                 access-log: { path: "-", format: combined }
                 """);
         assertThat(result.isSuccess()).isTrue();

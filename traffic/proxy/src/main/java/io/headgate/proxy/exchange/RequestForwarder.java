@@ -441,7 +441,8 @@ public final class RequestForwarder extends TimerWheel.Timer
     private void rejectWithoutEndpoint(int picked) {
         DisconnectReason byTie = selector.rejection();
         if (byTie == null) {
-            exchange.reply(LocalResponse.error(503, picked == Balancer.FULL ? "overloaded" : "no-endpoint"));
+            int status = selector.requirePool().pool().errorStatuses().withoutEndpoint();
+            exchange.reply(LocalResponse.error(status, picked == Balancer.FULL ? "overloaded" : "no-endpoint"));
         } else {
             exchange.count(byTie);
             exchange.reply(LocalResponse.error(503, byTie.code()).with("retry-after", "1"));
@@ -538,6 +539,10 @@ public final class RequestForwarder extends TimerWheel.Timer
 
     @Override
     public void attemptFailed(AttemptFailure failure) {
+        attemptFailed(failure, /* timedOut= */ false);
+    }
+
+    private void attemptFailed(AttemptFailure failure, boolean timedOut) {
         stream = null;
         connecting = null;
         queuedAt = null;
@@ -546,6 +551,7 @@ public final class RequestForwarder extends TimerWheel.Timer
         }
         long nowNanos = System.nanoTime();
         String reason = selector.upstream().reasonFor(failure);
+        boolean connectTimedOut = timedOut || selector.upstream().lastConnectTimedOut();
         selector.end(outcome(failure), headLatencyNanos, nowNanos);
         if (responding()) {
             abortResponse(reason, nowNanos);
@@ -555,7 +561,8 @@ public final class RequestForwarder extends TimerWheel.Timer
             wantsNewConnection = failure == AttemptFailure.RESET;
             retry(nowNanos);
         } else {
-            exchange.reply(LocalResponse.error(failure.status(), reason));
+            int status = selector.requirePool().pool().errorStatuses().of(failure, connectTimedOut);
+            exchange.reply(LocalResponse.error(status, reason));
         }
     }
 
@@ -1051,7 +1058,7 @@ public final class RequestForwarder extends TimerWheel.Timer
                 ? (overloaded ? AttemptFailure.OVERLOADED : AttemptFailure.CONNECT)
                 : AttemptFailure.TIMEOUT;
         abortAttempt();
-        attemptFailed(failure);
+        attemptFailed(failure, /* timedOut= */ true);
         downstream.flush();
     }
 

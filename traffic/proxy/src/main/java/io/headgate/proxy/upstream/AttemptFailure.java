@@ -33,7 +33,7 @@ public enum AttemptFailure {
                 : BAD_RESPONSE;
     }
 
-    /** Returns the status that the client gets if the request is not retried. */
+    /** Returns the status that the client gets by default if the request is not retried. */
     public int status() {
         return status;
     }

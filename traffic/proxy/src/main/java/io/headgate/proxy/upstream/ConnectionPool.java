@@ -104,6 +104,7 @@ public final class ConnectionPool {
 
     private Pool pool;
     private boolean retired;
+    private boolean lastConnectTimedOut;
 
     /** Whether {@link #serveQueue} is running. Starting a request can cause further updates. */
     private boolean isServing;
@@ -494,6 +495,15 @@ public final class ConnectionPool {
         return shared.isClosedAsDown() && failure == AttemptFailure.RESET
                 ? DisconnectReason.ENDPOINT_DOWN.code()
                 : failure.reason();
+    }
+
+    void connectEnded(boolean timedOut) {
+        lastConnectTimedOut = timedOut;
+    }
+
+    /** Returns whether the latest connection attempt timed out. It may have begun before the request that awaits it. */
+    public boolean lastConnectTimedOut() {
+        return lastConnectTimedOut;
     }
 
     /** Retires the connection pool: idle connections close now, and busy ones when their requests end. */

@@ -61,7 +61,7 @@ final class Dialer {
         long leftNanos = deadlineNanos - System.nanoTime();
         if (tried == order.size() || leftNanos <= 0) {
             owner.reportConnectError(error);
-            outcome.failed();
+            fail();
             return;
         }
         AddressState address = order.get(tried++);
@@ -112,6 +112,12 @@ final class Dialer {
     private void abandon(Channel opened, AddressState address) {
         opened.close();
         addresses.closed(address);
+        fail();
+    }
+
+    private void fail() {
+        // Netty's connect timeout is rounded down to milliseconds.
+        owner.connectEnded(/* timedOut= */ deadlineNanos - System.nanoTime() < TimeUnit.MILLISECONDS.toNanos(1));
         outcome.failed();
     }
 
@@ -122,6 +128,7 @@ final class Dialer {
         ChannelFuture ready = pool.tls() == null ? connected : UpstreamChannelInitializer.afterHandshake(connected);
         ready.addListener(_ -> {
             if (ready.isSuccess()) {
+                owner.connectEnded(/* timedOut= */ false);
                 outcome.connected(channel, address);
             } else {
                 abandon(channel, address);

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param health the active health check; if null, endpoints count as healthy from the start
  * @param closesWhenDown whether an endpoint's connections and sessions are closed when it turns unhealthy
  * @param certificateForwarding the part of a client's certificate chain that endpoints get
+ * @param errorStatuses the statuses for requests that no endpoint accepts
  */
 public record Pool(
         String name,
@@ -45,7 +46,8 @@ public record Pool(
         Timeouts timeouts,
         RetryBudgetPolicy retryBudget,
         boolean closesWhenDown,
-        CertificateForwarding certificateForwarding) {
+        CertificateForwarding certificateForwarding,
+        ErrorStatuses errorStatuses) {
 
     public Pool {
         Objects.requireNonNull(name);
@@ -79,7 +81,8 @@ public record Pool(
                 timeouts,
                 retryBudget,
                 /* closesWhenDown= */ false,
-                CertificateForwarding.NONE);
+                CertificateForwarding.NONE,
+                ErrorStatuses.HEADGATE);
     }
 
     /** Returns the hash key for a client of which only the address is known. */

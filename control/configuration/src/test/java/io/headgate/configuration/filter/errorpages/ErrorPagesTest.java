@@ -4,6 +4,9 @@ import static io.headgate.configuration.filter.RouteTestbed.summary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.filter.RouteTestbed;
+import io.headgate.testkit.FreePorts;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.http.HttpClient.Version;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -65,6 +68,39 @@ final class ErrorPagesTest {
 
         assertThat(summary(bed.get("/down"))).isEqualTo("502 ");
         assertThat(summary(bed.get("/", "x-status", "503"))).isEqualTo("503 app GET /");
+    }
+
+    @Test
+    void aPoolChoosesTheStatusesThatPagesSee() throws Exception {
+        // This socket accepts connections, but never completes a TLS handshake.
+        try (var silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            String pools = """
+                    nginx-refused: { error-statuses: nginx, endpoints: ['127.0.0.1:%1$d'] }
+                    caddy-refused: { error-statuses: caddy, endpoints: ['127.0.0.1:%1$d'] }
+                    nginx-empty: { error-statuses: nginx, endpoints: [{ address: '127.0.0.1:%1$d', drain: true }] }
+                    caddy-empty: { error-statuses: caddy, endpoints: [{ address: '127.0.0.1:%1$d', drain: true }] }
+                    nginx-silent:
+                      error-statuses: nginx
+                      tls: { verify: false }
+                      timeouts: { connect: 50ms }
+                      endpoints: ['127.0.0.1:%2$d']
+                    """.formatted(FreePorts.next(), silent.getLocalPort());
+            bed.serve("""
+                    error-pages: [{ status: 503, as: 200 }]
+                    routes:
+                      - { match: { path: /a }, pool: nginx-refused }
+                      - { match: { path: /b }, pool: caddy-refused }
+                      - { match: { path: /c }, pool: nginx-empty }
+                      - { match: { path: /d }, pool: caddy-empty }
+                      - { match: { path: /e }, pool: nginx-silent, retries: 0 }
+                    """, pools);
+
+            assertThat(summary(bed.get("/a"))).startsWith("502").endsWith("connect-failure");
+            assertThat(summary(bed.post("/b", "form"))).startsWith("502").endsWith("connect-failure");
+            assertThat(summary(bed.get("/c"))).startsWith("502").endsWith("no-endpoint");
+            assertThat(summary(bed.get("/d"))).isEqualTo("200 ");
+            assertThat(summary(bed.get("/e"))).startsWith("504").endsWith("connect-failure");
+        }
     }
 
     @Test
