@@ -249,7 +249,7 @@ final class CaddyImporterTest {
         assertThat(output)
                 .containsOnlyOnce("files:")
                 .containsOnlyOnce("compress:")
-                .containsOnlyOnce("error-pages:")
+                .doesNotContain("error-pages:")
                 .containsOnlyOnce("send-forwarded-host: true")
                 .contains("index-redirect: true", "name: index-php");
         assertThat(output.split("cgi: ", -1)).hasSize(3);
@@ -290,8 +290,9 @@ final class CaddyImporterTest {
                 "reverse_proxy :9000-9001 | endpoints: [localhost:9000, localhost:9001]",
                 "reverse_proxy unix+h2c//run/a.sock | endpoints: [unix:/run/a.sock]",
                 "reverse_proxy https://a.test | host: a.test:443",
-                "reverse_proxy a:1 | error-pages: [{ status: 503, as: 502 }]",
-                "header >A b; reverse_proxy a:1 | [{ status: [503], internal-redirect: { route: status-502 }, as: 502",
+                "reverse_proxy a:1 | error-statuses: caddy",
+                "header >A b; reverse_proxy a:1 | [{ status: [502], internal-redirect: { route: status-502 }, as: 502",
+                "header >A b; reverse_proxy a:1 {; health_uri /up; } | { route: status-503 }, as: 503",
                 "request_header X-Forwarded-Host a; reverse_proxy a:1 | x-forwarded-host: { template: ${authority} }",
                 "log; respond | format: caddy",
                 "log; log_append via {upstream_hostport}; reverse_proxy a:1 | status:${status},via:${endpoint}}",

@@ -105,6 +105,10 @@ public final class SiteContext {
         return pools.computeIfAbsent(pool, _ -> output.addPool(named(preferredName), pool));
     }
 
+    boolean hasHealthChecks(String pool) {
+        return output.document().map("pools").get(pool) instanceof OutputMap settings && settings.has("health");
+    }
+
     /** Returns the name of a limit, which is added if it is new. */
     String limit(String zone, OutputMap limit) {
         return limits.computeIfAbsent(List.of(zone, limit), _ -> output.addLimit(zone, limit));

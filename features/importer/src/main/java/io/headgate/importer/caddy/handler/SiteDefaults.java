@@ -18,10 +18,6 @@ final class SiteDefaults {
     private static final String OWN_HEADERS =
             "content-.*(?<!policy)|location|etag|last-modified|vary|accept-ranges|cache-control";
 
-    /** Routes that the user adds should have this too, so it belongs to the host even if only one route needs it. */
-    private static final List<OutputMap> BAD_GATEWAY =
-            List.of(OutputMap.of("status", 503).put("as", 502));
-
     private SiteDefaults() {}
 
     static void extract(List<OutputMap> routes, OutputMap host) {
@@ -39,8 +35,8 @@ final class SiteDefaults {
                 routes,
                 route -> !isErrorPage(route) && !route.map("files").has("found"),
                 host);
-        if (routes.stream().allMatch(SiteDefaults::replacesOnly503)) {
-            moveDefault("error-pages", routes, route -> route.has("pool") || respondsWith(503, route), host);
+        if (routes.stream().allMatch(SiteDefaults::replacesOnly502)) {
+            moveDefault("error-pages", routes, route -> route.has("pool") || respondsWith(502, route), host);
         }
     }
 
@@ -173,8 +169,7 @@ final class SiteDefaults {
                 .toList();
         counts.entrySet().stream()
                 .max(Map.Entry.comparingByValue())
-                .filter(most ->
-                        most.getValue() > exceptions.size() + (most.getKey().equals(BAD_GATEWAY) ? 0 : 1))
+                .filter(most -> most.getValue() > exceptions.size() + 1)
                 .map(Map.Entry::getKey)
                 .ifPresent(value -> {
                     host.put(key, value);
@@ -203,12 +198,11 @@ final class SiteDefaults {
         return Long.valueOf(status).equals(route.map("respond").get("status"));
     }
 
-    private static boolean replacesOnly503(OutputMap route) {
+    private static boolean replacesOnly502(OutputMap route) {
         return !(route.get("error-pages") instanceof List<?> pages)
                 || pages.stream()
                         .allMatch(page -> page instanceof OutputMap map
-                                && (List.of(503L).equals(map.get("status"))
-                                        || Long.valueOf(503).equals(map.get("status")))
+                                && List.of(502L).equals(map.get("status"))
                                 && !map.has("from-endpoints"));
     }
 }

@@ -523,7 +523,7 @@ public final class SiteTranslator {
                                 OutputMap.of("status", replaced.get()).put("internal-redirect", page))));
             }
             if (!errorHandlers.isEmpty()) {
-                List.of(404, 405).forEach(status -> addErrorPage(route, List.of(status), status, state));
+                List.of(404, 405).forEach(status -> addErrorPage(route, status, state));
             }
             return Optional.of(ChainOutcome.needing(file, route));
         } catch (NoEquivalentException e) {
@@ -532,21 +532,24 @@ public final class SiteTranslator {
     }
 
     /**
-     * Adds Caddy's responses to a failed connection, for which Headgate would return 503, and to a body that is too
-     * large. Neither has the deferred headers.
+     * Adds Caddy's responses to a failed connection, to a pool without a healthy endpoint, and to a body that is too
+     * large. None has the deferred headers.
      */
     private ChainOutcome guarded(ChainOutcome outcome, ChainState state) {
         OutputMap route = outcome.body();
         if (route.has("pool")) {
-            addErrorPage(route, errorHandlers.isEmpty() ? List.of(503) : List.of(502, 503), 502, state);
+            addErrorPage(route, 502, state);
+            if (context.hasHealthChecks(String.valueOf(route.get("pool")))) {
+                addErrorPage(route, 503, state);
+            }
             if (route.has("max-body")) {
-                addErrorPage(route, List.of(413), 413, state);
+                addErrorPage(route, 413, state);
             }
         }
         return outcome;
     }
 
-    private void addErrorPage(OutputMap route, List<Integer> statuses, int caddyStatus, ChainState state) {
+    private void addErrorPage(OutputMap route, int caddyStatus, ChainState state) {
         if (state.request().errorStatus() != 0) {
             return;
         }
@@ -557,16 +560,12 @@ public final class SiteTranslator {
                                 route.map("headers").get("rules"),
                                 page.map("headers").get("rules"));
         if (hasSameHeaders && page.equals(bareError(caddyStatus, state))) {
-            statuses.stream()
-                    .filter(status -> status != caddyStatus)
-                    .forEach(status -> route.add(
-                            "error-pages", OutputMap.of("status", status).put("as", caddyStatus)));
             return;
         }
         Object status = page.has("files") ? caddyStatus : page.map("respond").get("status");
         route.add(
                 "error-pages",
-                OutputMap.of("status", statuses)
+                OutputMap.of("status", List.of(caddyStatus))
                         .put("internal-redirect", ChainOutcome.target(page))
                         .put("as", status == null ? "target" : status));
     }

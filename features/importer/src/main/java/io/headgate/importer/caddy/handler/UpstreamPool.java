@@ -342,7 +342,7 @@ final class UpstreamPool {
 
     /** Returns the pool, after all options have been applied. */
     OutputMap settings() {
-        OutputMap settings = pool.copy();
+        OutputMap settings = pool.copy().put("error-statuses", "caddy");
         // Caddy has no limits of its own, and ejects an upstream only with fail_duration.
         Stream.of("connections", "requests")
                 .filter(key -> !pool.map("limits").has(key))
