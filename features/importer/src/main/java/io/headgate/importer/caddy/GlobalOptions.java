@@ -237,6 +237,9 @@ final class GlobalOptions {
             if (listener.has("protocol") && bind.startsWith("unix:")) {
                 wrapper.unsupported("Set the listener's redirect-to-https, with the port that clients use.");
             } else if (listener.has("protocol")) {
+                wrapper.entry()
+                        .differs("Headgate redirects to the listener's port, not to the port in the Host header. If"
+                                + " clients connect to another one, set it as redirect-to-https.port.");
                 listener.put("redirect-to-https", OutputMap.of("port", Integer.parseInt(bind.replaceFirst(".*:", ""))));
             }
         } else if (!wrapper.name().equals("tls")) {

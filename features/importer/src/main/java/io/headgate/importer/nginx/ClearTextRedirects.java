@@ -44,6 +44,11 @@ final class ClearTextRedirects {
                 if (!url.matches(".*(request_uri|is_args).*")) {
                     page.entry().differs("Headgate redirects to the requested path and query.");
                 }
+                if (url.matches("https://\\$\\{?http_host.*")) {
+                    page.entry()
+                            .differs("Headgate redirects to port " + port + ", not to the port in the Host header. If"
+                                    + " clients connect to another one, set it as redirect-to-https.port.");
+                }
                 if (!url.matches("https://\\$\\{?(http_)?host.*")) {
                     page.entry().differs("Headgate redirects to the requested host.");
                 }

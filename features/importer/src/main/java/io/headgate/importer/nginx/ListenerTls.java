@@ -102,6 +102,9 @@ record ListenerTls(NginxTranslation translation, NginxScope first, List<NginxSco
                 key.entry().unsupported("List the files of each certificate in the listener's certificates.");
             } else if (hasVariables) {
                 chain.entry().differs("The listener has the files for the server's names, and all of them must exist.");
+                if (files.stream().distinct().count() > 1) {
+                    chain.entry().differs("A request gets 421 if its Host has another certificate than its SNI name.");
+                }
             }
             certificates.addAll(files);
         }

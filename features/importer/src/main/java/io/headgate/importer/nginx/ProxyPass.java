@@ -4,6 +4,7 @@ import io.headgate.importer.match.ConditionalRoute;
 import io.headgate.importer.match.KnownText;
 import io.headgate.importer.match.RequestCondition.MethodIn;
 import io.headgate.importer.nginx.LocationOrder.Selector;
+import io.headgate.importer.nginx.syntax.AuthLocations;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.nginx.syntax.NginxValues;
@@ -306,10 +307,14 @@ final class ProxyPass {
                 throw new UntranslatableException(method, "Headgate does not change methods. Other methods get 501.");
             }
         });
+        AuthLocations forAuth = request.server.authLocations;
         scope.use(module + "_pass_request_body")
-                .filter(flag -> flag.arg(0).equals("off"))
+                .filter(flag -> flag.arg(0).equals("off") && !forAuth.getsNoBodies(request.location()))
                 .ifPresent(flag -> {
-                    flag.entry().differs("Headgate rejects a request that has a body with 413.");
+                    String exception = forAuth.contains(request.location())
+                            ? " This applies only to the location's own path, not to those that auth_request protects."
+                            : "";
+                    flag.entry().differs("Headgate rejects a request that has a body with 413." + exception);
                     route.put("max-body", 0);
                 });
     }

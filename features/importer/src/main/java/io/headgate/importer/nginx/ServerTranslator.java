@@ -11,6 +11,7 @@ import io.headgate.importer.match.Truth;
 import io.headgate.importer.nginx.Continuations.Continuation;
 import io.headgate.importer.nginx.LocationOrder.Candidate;
 import io.headgate.importer.nginx.NginxListeners.NginxListener;
+import io.headgate.importer.nginx.syntax.AuthLocations;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.nginx.syntax.NginxValues;
@@ -39,6 +40,7 @@ final class ServerTranslator {
     final LocationOrder locations;
     final PathCaptures captures;
     final ServerVariables variables;
+    final AuthLocations authLocations;
     final Continuations continuations = new Continuations();
 
     /** The patterns of the host that gets the routes. */
@@ -70,6 +72,7 @@ final class ServerTranslator {
         locations = new LocationOrder(scope);
         captures = translation.captures;
         variables = new ServerVariables(translation, scope);
+        authLocations = new AuthLocations(scope);
         sortedNames = new TreeSet<>(hostNames);
         hasOnlyExactNames = hostNames.stream().noneMatch(name -> name.startsWith("*"));
         List<NginxDirective> descendants = scope.block().descendants().toList();

@@ -474,6 +474,7 @@ final class CaddyImporterTest {
 
         assertThat(imported.reported(Verdict.UNSUPPORTED)).isEmpty();
         assertThat(imported.output()).containsOnlyOnce("redirect-to-https: { port: 8443 }");
+        assertThat(imported.reported(Verdict.DIFFERS)).contains("http_redirect");
     }
 
     @Test

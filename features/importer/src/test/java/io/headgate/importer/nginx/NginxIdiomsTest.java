@@ -146,7 +146,41 @@ final class NginxIdiomsTest extends NginxImportFixture {
 
         assertThat(completeOutput(source.formatted("a.test b.test")))
                 .contains("cert: /tls/a.test.pem key: /tls/one.key", "cert: /tls/b.test.pem key: /tls/two.key");
+        assertThat(imported(source.formatted("a.test b.test")).findings())
+                .anyMatch(finding -> finding.message().contains("421"));
+        assertThat(imported(source.formatted("a.test")).findings())
+                .noneMatch(finding -> finding.message().contains("421"));
         assertThat(reported(source.formatted("*.test"), Verdict.UNSUPPORTED)).hasSize(2);
+    }
+
+    @Test
+    void aRedirectOfPlainHttpToTheRequestedPortIsReported() throws IOException {
+        String source = "server { listen 8443 ssl; error_page 497 https://%s$request_uri; return 204; }";
+
+        assertThat(imported(source.formatted("$http_host")).findings())
+                .anyMatch(finding -> finding.message().contains("redirect-to-https.port"));
+        assertThat(imported(source.formatted("$host:$server_port")).findings())
+                .noneMatch(finding -> finding.message().contains("redirect-to-https.port"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            internal;                                                 | return 204;                 | false
+            internal; if ($request_method = OPTIONS) { return 204; }  | return 204;                 | false
+            internal;                                                 | rewrite ^/a /check last;    | true
+            internal;                                                 | rewrite ^/a/(.*) /$1 last;  | true
+            add_header A b;                                           | return 204;                 | true
+            """)
+    void anAuthLocationRejectsBodiesOnlyIfTheyCanReachIt(String own, String other, boolean rejects) throws IOException {
+        ImportResult result = imported("""
+                location / { auth_request /check; %1$s }
+                location /a { %3$s }
+                location = /check { %2$s proxy_pass_request_body off; %1$s }
+                """.formatted(PASS, own, other));
+
+        assertThat(reported(result, Verdict.DIFFERS).contains("proxy_pass_request_body off"))
+                .isEqualTo(rejects);
+        assertThat(output(result).contains("max-body: 0")).isEqualTo(rejects);
     }
 
     @Test
