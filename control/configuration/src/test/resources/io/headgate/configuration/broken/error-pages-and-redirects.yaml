@@ -25,7 +25,7 @@ hosts:
 #> 10:38 hosts.*.routes[0].error-pages[1].status[2]: 5xx (expected: a status in 300..599, or a range such as 500-599)
 #> 11:34 hosts.*.routes[0].error-pages[2].file: FOLDER/missing.html does not exist (expected: a file)
 #> 12:13 hosts.*.routes[0].error-pages[3]: a required key is missing (expected: one of file, internal-redirect)
-#> 13:58 hosts.*.routes[0].error-pages[4].as: 204 (expected: a status that allows a body)
+#> 13:58 hosts.*.routes[0].error-pages[4].as: 204 (expected: a status that allows a body, or no file and no internal-redirect)
 #> 13:63 hosts.*.routes[0].error-pages[4].content-type: applies only to file, and this entry has internal-redirect
 #> 14:56 hosts.*.routes[0].error-pages[5].internal-redirect.route: unknown named route nowhere (expected: reached-by-name)
 #> 15:53 hosts.*.routes[1].max-body: 10m (expected: a size such as 512, 16KiB, 10MiB or 2GiB)

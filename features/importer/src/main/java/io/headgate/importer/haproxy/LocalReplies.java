@@ -7,6 +7,7 @@ import io.headgate.importer.haproxy.syntax.KeywordOptions;
 import io.headgate.importer.haproxy.syntax.KeywordOptions.Option;
 import io.headgate.importer.header.HeaderText;
 import io.headgate.importer.output.AcceptedValues;
+import io.headgate.importer.output.ErrorPageEntry;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.UniqueNames;
 import io.headgate.importer.output.ValueTemplate;
@@ -85,7 +86,35 @@ final class LocalReplies {
 
     /** Ends a branch that has no backend or no server. */
     void unavailable(RequestBranch branch) {
-        send(branch, "unavailable", errorPage(branch, 503).orElse(Reply.of(503)));
+        Optional<Reply> page = branch.backend()
+                .flatMap(HaproxySection::spare)
+                .map(spare -> spareReply(branch, spare))
+                .or(() -> errorPage(branch, 503));
+        send(branch, "unavailable", page.orElse(Reply.of(503)));
+    }
+
+    /** Returns the fixed response of the backend that stands in for the branch's own. */
+    private Reply spareReply(RequestBranch branch, HaproxySection spare) {
+        RequestBranch diverted = branch.copy();
+        diverted.enter(spare);
+        return diverted.nextRule()
+                .map(ProxyRule::action)
+                .filter(HaproxyDirective::isFixedResponse)
+                .map(action -> fixedReply(diverted, action, 403))
+                .or(() -> errorPage(diverted, 503))
+                .orElse(Reply.of(503));
+    }
+
+    /** Returns the response of an action for which {@link HaproxyDirective#isFixedResponse} holds. */
+    private Reply fixedReply(RequestBranch branch, HaproxyDirective action, int denyStatus) {
+        if (!action.is("redirect")) {
+            return parse(branch, action, action.is("deny") ? denyStatus : 200);
+        }
+        var options = KeywordOptions.of(action, 1, Pattern.compile("location|code"));
+        return redirect(
+                options.get("code").map(Option::number).orElse(302),
+                ValueTemplate.literal(options.value("location")),
+                action.entry());
     }
 
     void monitor(RequestBranch branch) {
@@ -317,7 +346,20 @@ final class LocalReplies {
     /** Adds the {@code error-pages} of a route that forwards. Each page is an internal route. */
     void addErrorPages(RequestBranch branch, OutputMap route) {
         for (int status : GATEWAY_ERRORS) {
-            errorPage(branch, status).ifPresent(reply -> route.add("error-pages", replacing(status, reply)));
+            Optional<HaproxySection> spare = branch.backend().flatMap(HaproxySection::spare);
+            if (status == 503 && spare.isPresent()) {
+                route.add(
+                        "error-pages",
+                        replacing(
+                                status,
+                                spareReply(branch, spare.get()),
+                                spare.get().header().entry()));
+                continue;
+            }
+            errorDirective(branch, status)
+                    .flatMap(line ->
+                            cachedPage(branch, line, status).map(reply -> replacing(status, reply, line.entry())))
+                    .ifPresent(page -> route.add("error-pages", page));
         }
     }
 
@@ -368,36 +410,21 @@ final class LocalReplies {
                         || reply.action().has("redirect")
                         || reply.action().has("error-pages")
                         || reply.action().map("respond").has("body"))
-                .map(reply -> replacing(TOO_MANY_REQUESTS, reply));
+                .map(reply -> replacing(TOO_MANY_REQUESTS, reply, action.entry()));
     }
 
     /** Returns the entry of {@code error-pages} for a rule that replaces responses with these statuses. */
     Optional<OutputMap> replacement(RequestBranch branch, HaproxyDirective action, List<Integer> statuses) {
         // The page is the response to another request, which knows nothing of the endpoint's.
-        if (action.words().stream().anyMatch(word -> word.matches("(?s).*%[\\[{a-zA-Z].*|lf-file"))
-                || (action.is("redirect")
-                        && !String.join(" ", action.words()).matches("redirect( code 30[12378]| location \\S+)+"))) {
+        if (!action.isFixedResponse()) {
             return Optional.empty();
         }
-        Reply reply;
-        if (action.is("redirect")) {
-            var options = KeywordOptions.of(action, 1, Pattern.compile("location|code"));
-            reply = redirect(
-                    options.get("code").map(Option::number).orElse(302),
-                    ValueTemplate.literal(options.value("location")),
-                    action.entry());
-        } else {
-            reply = parse(branch, action, action.is("deny") ? 502 : 200);
-        }
+        Reply reply = fixedReply(branch, action, 502);
         action.entry()
                 .differs("It also replaces Headgate's own errors with these statuses,"
                         + " and http-after-response does not edit the page.");
-        OutputMap entry = replacing(statuses.getFirst(), reply);
-        if (entry.has("internal-redirect")) {
-            // With "target", a request with a body would keep the endpoint's response.
-            OutputMap sent = reply.action().map(reply.action().has("redirect") ? "redirect" : "respond");
-            entry.put("as", Objects.requireNonNull(sent.get("status")));
-        } else if (!entry.has("as")) {
+        OutputMap entry = replacing(statuses.getFirst(), reply, action.entry());
+        if (!entry.has("as")) {
             entry.put("as", statuses.getFirst());
         }
         return Optional.of(entry.put("status", ranges(statuses)).put("from-endpoints", true));
@@ -416,7 +443,7 @@ final class LocalReplies {
         return ranges;
     }
 
-    private OutputMap replacing(int status, Reply reply) {
+    private OutputMap replacing(int status, Reply reply, Ledger.Entry source) {
         if (reply.action().get("error-pages") instanceof List<?> list && list.getFirst() instanceof OutputMap own) {
             OutputMap entry = own.copy().put("status", status);
             Object sent = Objects.requireNonNull(own.get(own.has("as") ? "as" : "status"));
@@ -424,10 +451,11 @@ final class LocalReplies {
         }
         OutputMap page = reply.action().copy();
         reply.headers().forEach(page.map("headers").map("response").map("set")::put);
-        String name = internalRoutes.computeIfAbsent(page, _ -> routeNames.claim("error-" + status));
-        return OutputMap.of("status", status)
-                .put("internal-redirect", OutputMap.of("route", name))
-                .put("as", "target");
+        return ErrorPageEntry.of(
+                status,
+                page,
+                () -> internalRoutes.computeIfAbsent(page, _ -> routeNames.claim("error-" + status)),
+                source::differs);
     }
 
     /** Returns the internal routes that the entries of {@code error-pages} refer to. */

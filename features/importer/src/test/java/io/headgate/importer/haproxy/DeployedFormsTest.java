@@ -131,6 +131,11 @@ final class DeployedFormsTest {
     @CsvSource(delimiter = '|', textBlock = """
     server s s:80                         | { address: "s:80", backup: 1 }
     errorfile 503 /absent/down.http       | file: /absent/down.html
+    http-request return status 200        | error-503 }, as: 200 }]
+    http-request deny                     | error-503 }, as: 403 }]
+    redirect location /sorry code 303     | error-503 }, as: 303 }]
+    http-request deny if METH_POST        |
+    http-request auth; http-request deny  |
     server s s:80; http-request deny      |
     """)
     void aBackendForWhenAnotherIsDownJoinsItsPool(String spare, @Nullable String expected) throws IOException {

@@ -83,7 +83,7 @@ final class StickTablesTest {
         assertThat(imported(TABLE + "errorfile " + status + " page.http; http-request track-sc0 src; http-request "
                         + action + " if { sc0_http_req_rate gt 9 }"))
                 .contains(
-                        "error-pages: [{ status: 429, internal-redirect: { route: error-429 }, as: target }]",
+                        "internal-redirect: { route: error-429 }" + (status == 429 ? "" : ", as: " + status) + " }]",
                         "respond: { status: " + status + ", body: slow }");
     }
 

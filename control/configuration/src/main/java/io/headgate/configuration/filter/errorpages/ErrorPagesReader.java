@@ -34,7 +34,7 @@ final class ErrorPagesReader {
     static @Nullable Rule rule(YamlSection section, RouteScope scope) {
         Set<Integer> statuses = section.require("status", ErrorPagesReader::statuses);
         Page page = page(section, scope);
-        int status = section.read("as", Rule.ORIGINAL_STATUS, ErrorPagesReader::sentStatus);
+        int status = section.read("as", Rule.ORIGINAL_STATUS, value -> sentStatus(value, hasPage(section)));
         if (status == Rule.TARGET_STATUS && page instanceof Page.File) {
             section.conflict(
                     "as",
@@ -45,9 +45,13 @@ final class ErrorPagesReader {
         return statuses == null || page == null ? null : new Rule(statuses, page, status, fromEndpoints);
     }
 
+    private static boolean hasPage(YamlSection section) {
+        return section.has("file") || section.has("internal-redirect");
+    }
+
     private static @Nullable Page page(YamlSection section, RouteScope scope) {
         String type = section.read("content-type", value -> value.text(TextRule.CONTENT_TYPE));
-        if (section.has("as") && !section.has("file") && !section.has("internal-redirect")) {
+        if (section.has("as") && !hasPage(section)) {
             section.conflict("content-type", "applies only to file");
             return EMPTY;
         }
@@ -115,11 +119,13 @@ final class ErrorPagesReader {
         return statuses.isEmpty() ? value.wrong("a status other than 304, or a range from low to high") : statuses;
     }
 
-    private static @Nullable Integer sentStatus(YamlValue value) {
+    private static @Nullable Integer sentStatus(YamlValue value, boolean hasPage) {
         if (value.isWord("target")) {
             return Rule.TARGET_STATUS;
         }
         Integer status = value.integer(SENT);
-        return status != null && WITHOUT_BODY.contains(status) ? value.wrong("a status that allows a body") : status;
+        return status != null && hasPage && WITHOUT_BODY.contains(status)
+                ? value.wrong("a status that allows a body, or no file and no internal-redirect")
+                : status;
     }
 }

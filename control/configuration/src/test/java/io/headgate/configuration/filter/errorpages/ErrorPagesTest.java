@@ -62,11 +62,12 @@ final class ErrorPagesTest {
     @Test
     void anEntryWithoutAPageOnlyChangesTheStatus() throws Exception {
         bed.serve("""
-                error-pages: [{ status: 503, as: 502 }]
+                error-pages: [{ status: 503, as: 502 }, { status: 404, as: 204, from-endpoints: true }]
                 routes: [{ match: { path: /down }, pool: down }, { pool: app }]
                 """);
 
         assertThat(summary(bed.get("/down"))).isEqualTo("502 ");
+        assertThat(summary(bed.post("/", "form", "x-status", "404"))).isEqualTo("204 ");
         assertThat(summary(bed.get("/", "x-status", "503"))).isEqualTo("503 app GET /");
     }
 

@@ -8,6 +8,7 @@ import io.headgate.importer.caddy.request.PathFacts;
 import io.headgate.importer.caddy.request.UrlText;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
 import io.headgate.importer.header.HeaderEdit;
+import io.headgate.importer.output.ErrorPageEntry;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;
 import java.util.ArrayList;
@@ -90,9 +91,8 @@ final class CaddyAuthentication {
     static Optional<OutputMap> loginPage(CaddyDirective directive, ChainState state) {
         return LoginRedirect.of(directive).map(login -> {
             login.handler().entry().differs("It also applies to a 401 of Headgate's own, such as that of basic_auth.");
-            return OutputMap.of("status", 401)
-                    .put("internal-redirect", ChainOutcome.target(StaticResponses.redirect(login.redir(), state)))
-                    .put("as", "target");
+            OutputMap page = StaticResponses.redirect(login.redir(), state);
+            return ErrorPageEntry.of(401, page, () -> page, login.handler().entry()::differs);
         });
     }
 

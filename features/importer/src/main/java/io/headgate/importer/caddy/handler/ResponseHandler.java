@@ -48,11 +48,7 @@ record ResponseHandler(CaddyDirective matcher, SiteHandler handler, List<Object>
         for (ResponseHandler each : handlers) {
             options.removeAll(List.of(each.matcher, each.handler.directive()));
             each.matcher.translated();
-            each.handler
-                    .directive()
-                    .entry()
-                    .differs("It also applies to Headgate's own errors with this status. It"
-                            + " does not apply to a request with a body, unless the route has buffer.");
+            each.handler.directive().entry().differs("It also applies to Headgate's own errors with this status.");
         }
         return new CaddyDirective(proxy.name(), proxy.args(), options, proxy.entry());
     }

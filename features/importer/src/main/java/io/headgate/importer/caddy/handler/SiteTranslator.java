@@ -12,6 +12,7 @@ import io.headgate.importer.caddy.syntax.CaddyDirective;
 import io.headgate.importer.caddy.syntax.CaddyValues;
 import io.headgate.importer.match.BranchExplorer;
 import io.headgate.importer.match.ConditionalRoute;
+import io.headgate.importer.output.ErrorPageEntry;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.Units;
@@ -320,10 +321,12 @@ public final class SiteTranslator {
             statusesByPage.forEach((page, statuses) -> outcome.body()
                     .add(
                             "error-pages",
-                            OutputMap.of("status", statuses)
-                                    .put("from-endpoints", true)
-                                    .put("internal-redirect", ChainOutcome.target(page))
-                                    .put("as", "target")));
+                            ErrorPageEntry.of(
+                                            statuses,
+                                            page,
+                                            () -> page,
+                                            each.handler().directive().entry()::differs)
+                                    .put("from-endpoints", true)));
         }
         return outcome;
     }
@@ -562,12 +565,18 @@ public final class SiteTranslator {
         if (hasSameHeaders && page.equals(bareError(caddyStatus, state))) {
             return;
         }
-        Object status = page.has("files") ? caddyStatus : page.map("respond").get("status");
         route.add(
                 "error-pages",
-                OutputMap.of("status", List.of(caddyStatus))
-                        .put("internal-redirect", ChainOutcome.target(page))
-                        .put("as", status == null ? "target" : status));
+                page.has("files")
+                        ? OutputMap.of("status", List.of(caddyStatus))
+                                .put("internal-redirect", ChainOutcome.target(page))
+                                .put("as", caddyStatus)
+                        : ErrorPageEntry.of(
+                                List.of(caddyStatus),
+                                page,
+                                () -> page,
+                                difference -> errorHandlers.forEach(
+                                        handler -> handler.directive().entry().differs(difference))));
     }
 
     private ChainOutcome fail(int status, ChainState state) {

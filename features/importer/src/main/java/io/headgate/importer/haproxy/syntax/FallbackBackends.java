@@ -10,12 +10,16 @@ import java.util.stream.Stream;
 
 /**
  * Restates two neighbouring choices of a backend that differ only in a test of {@code nbsrv(MAIN)} within the main
- * backend: the spare one's servers become its backups, or the spare one's page becomes its page for 503. Stateless.
+ * backend: the spare one's servers become its backups, or the spare one's response becomes its page for 503. Stateless.
  */
 public final class FallbackBackends {
     /** Directives in which the two backends may differ, because they do not change how a request is treated. */
     private static final Pattern SELECTS_SERVER =
             Pattern.compile("(server|balance|description|option httpchk|http-check)( .*)?");
+
+    /** Directives that leave the response of a backend without servers to its error pages. */
+    private static final Pattern BESIDE_PAGE = Pattern.compile("(mode|description|balance|timeout|retries|log"
+            + "|error(files?|loc(30[23])?)|http-error|option (httpchk|forwardfor|redispatch|http-server-close))( .*)?");
 
     /** A test that a backend has no server, which is the second group, or that it has one. */
     private static final Pattern COUNT =
@@ -106,11 +110,11 @@ public final class FallbackBackends {
     }
 
     private static boolean merge(HaproxySection spare, HaproxySection main, HaproxyDirective rule) {
-        boolean isPage = !spare.all("errorfile 503").isEmpty()
-                && spare.ownDirectives().stream().allMatch(line -> line.is("mode") || line.is("errorfile 503"));
-        if (isPage) {
-            main.add(spare.all("errorfile 503").getLast());
-            rule.entry().differs("The page also replaces the other 503 errors of " + main.name() + ".");
+        if (isPage(spare)) {
+            main.fallBackTo(spare);
+            rule.entry()
+                    .differs("The response of " + spare.name() + " replaces every 503 of the pool " + main.name()
+                            + ", after that backend's rules. http-after-response does not edit it.");
         } else if (spare.hasServers()
                 && treatment(spare).equals(treatment(main))
                 && spare.all("server-template").isEmpty()
@@ -132,6 +136,26 @@ public final class FallbackBackends {
         spare.header().entry().translated();
         spare.ownDirectives().forEach(line -> line.entry().translated());
         return true;
+    }
+
+    /** Returns whether a backend has no servers, and no rule other than one that always sends the same response. */
+    private static boolean isPage(HaproxySection backend) {
+        List<HaproxyDirective> rules = Stream.concat(
+                        Stream.of("tcp-request", "http-request").flatMap(set -> backend.all(set).stream()),
+                        backend.ownDirectives().stream()
+                                .filter(line ->
+                                        !BESIDE_PAGE.matcher(text(line, 0)).matches()))
+                .distinct()
+                .toList();
+        return rules.isEmpty() || (rules.size() == 1 && alwaysResponds(rules.getFirst()));
+    }
+
+    private static boolean alwaysResponds(HaproxyDirective rule) {
+        List<String> action = rule.wordsFrom(rule.is("http-request") ? 1 : 0);
+        return (rule.is("http-request") || rule.is("redirect"))
+                && !action.isEmpty()
+                && action.stream().noneMatch(word -> word.matches("if|unless"))
+                && new HaproxyDirective(action, rule.entry()).isFixedResponse();
     }
 
     private static List<String> treatment(HaproxySection backend) {

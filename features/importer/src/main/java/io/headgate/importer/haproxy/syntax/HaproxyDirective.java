@@ -34,6 +34,14 @@ public record HaproxyDirective(List<String> words, Ledger.Entry entry) {
         return words.subList(Math.min(index, words.size()), words.size());
     }
 
+    /** Returns whether this action, without its rule set and condition, sends every request the same response. */
+    public boolean isFixedResponse() {
+        return words.stream().noneMatch(word -> word.matches("(?s).*%[\\[{a-zA-Z].*|lf-file"))
+                && (is("return")
+                        || is("deny")
+                        || String.join(" ", words).matches("redirect( code 30[12378]| location \\S+)+"));
+    }
+
     public int number(String text) {
         if (!text.matches("[0-9]{1,9}")) {
             throw error(text + " (expected: a number)");

@@ -20,6 +20,7 @@ public final class HaproxySection {
     private final Map<String, List<HaproxyDirective>> byFirstWord = new HashMap<>();
     private final int inherited;
     private @Nullable Boolean selectsRestrictedBackend;
+    private @Nullable HaproxySection spare;
 
     public HaproxySection(HaproxyDirective header, List<HaproxyDirective> defaults) {
         this.header = header;
@@ -46,6 +47,15 @@ public final class HaproxySection {
     void replace(HaproxyDirective rule, HaproxyDirective other) {
         directives.set(directives.indexOf(rule), other);
         byFirstWord.getOrDefault(rule.word(0), new ArrayList<>()).replaceAll(each -> each.equals(rule) ? other : each);
+    }
+
+    void fallBackTo(HaproxySection backend) {
+        spare = backend;
+    }
+
+    /** Returns the backend with a fixed response that takes the requests while this one has no server. */
+    public Optional<HaproxySection> spare() {
+        return Optional.ofNullable(spare);
     }
 
     public HaproxyDirective header() {
