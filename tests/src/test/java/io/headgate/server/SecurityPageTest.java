@@ -97,6 +97,7 @@ class SecurityPageTest {
             entry("A variable cannot leave", "TemplateTest aPathStaysBelowItsLiteralPrefix"),
             entry("A variable cannot turn", "TemplateTest aRedirectKeepsItsHostAndGainsNoQuery"),
             entry("An untrusted client", "AccessFilterTest anUntrustedPeerCannotClaimAnAllowedAddress"),
+            entry("A PROXY header", "ProxyHeaderPolicyTest anUnlistedPeerCannotNameTheClient"),
             entry(
                     "A request is served only",
                     "ClientAuthListenerTest aConnectionServesOnlyHostsWithItsOwnPolicyOrNone"),

@@ -124,6 +124,7 @@ listeners:
       - { status: [408], body: "<p>Please try again.</p>", content-type: text/html }
       - { status: [400-599], file: www/50x.html }
     trusted-proxies: ["10.0.0.0/8", "fd00::/8"]
+    proxy-protocol: { from: ["10.0.0.0/24"], required: none }
     timeouts: { head: 10s, idle: 60s, body: 30s }
     limits: { connections: 10000, head: 32KiB, headers: 100, request-line: 8KiB, streams: 128 }
   pg:

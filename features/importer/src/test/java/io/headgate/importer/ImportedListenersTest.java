@@ -85,9 +85,6 @@ final class ImportedListenersTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             nginx   | set_real_ip_from 10.0.0.5; real_ip_header X-Forwarded-For       | [x-forwarded-for] | split
-            nginx   | listen 80 proxy_protocol; set_real_ip_from 10.0.0.5             | []                |
-            nginx   | listen 80 proxy_protocol; return 301 $http_x_forwarded_proto://a | [x-forwarded-proto] |
-            haproxy | mode http; bind :80 accept-proxy                                | []                |
             caddy   | {; servers {; trusted_proxies static 10.0.0.5; }; }; :80        | [x-forwarded-for] | skip
             caddy   | :80; reverse_proxy a:1 {; trusted_proxies 10.0.0.5; }           | []                |
             """)
@@ -96,5 +93,90 @@ final class ImportedListenersTest {
         assertThat(imported(kind, lines).yaml())
                 .contains("forwarded-headers: " + headers)
                 .contains(malformed == null ? "" : "malformed-forwarded-for: " + malformed);
+    }
+
+    private static void assertSenders(ImportResult result, String from, String required) {
+        assertThat(result.yaml().replace("\"", ""))
+                .containsPattern("from: " + Pattern.quote(from) + ",?\\s+required: " + required);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            nginx  | set_real_ip_from 10.0.0.5; real_ip_header proxy_protocol  | [10.0.0.5/32] | false
+            nginx  | set_real_ip_from 10.0.0.5; real_ip_header X-Forwarded-For | []            | true
+            nginx  | set_real_ip_from 10.0.0.5                                 | []            | true
+            nginx  | deny 10.0.0.5                                             | []            | false
+            stream | set_real_ip_from 10.0.0.5                                 | [10.0.0.5/32] | false
+            stream | deny 10.0.0.5                                             | []            | false
+            """)
+    void nginxRequiresAProxyHeaderOfAllPeersAndUsesItOnlyByRealIp(
+            String kind, String lines, String from, boolean trustsHeaders) throws IOException {
+        ImportResult result = imported(kind, "listen 80 proxy_protocol; " + lines);
+
+        assertSenders(result, from, "all");
+        assertThat(result.yaml().contains("trusted-proxies: ")).isEqualTo(trustsHeaders);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            return 200 $realip_remote_addr                          | ${peer}
+            location /a { set_real_ip_from ::1; deny 10.0.0.1; }    | ${proxy-protocol-address}
+            """)
+    void nginxKeepsThePeerIfADirectiveNeedsIt(String lines, String variable) throws IOException {
+        ImportResult result = imported(
+                "nginx",
+                "listen 80 proxy_protocol; set_real_ip_from 10.0.0.5; real_ip_header proxy_protocol; " + lines
+                        + (lines.endsWith("}") ? " root /srv" : ""));
+
+        assertSenders(result, "[]", "all");
+        assertThat(result.yaml()).contains(variable);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            X-Forwarded-Proto $scheme              | ${scheme}
+            X-Forwarded-For $remote_addr           | ${client}
+            X-Forwarded-For $proxy_protocol_addr   | ${proxy-protocol-address}
+            """)
+    void aHeaderThatNginxReplacesIsNotTakenFromATrustedProxy(String header, String value) throws IOException {
+        String lines = "set_real_ip_from 10.0.0.5; real_ip_header X-Forwarded-For; real_ip_recursive on;"
+                + " location / { proxy_pass http://10.0.0.1; } proxy_set_header " + header;
+
+        assertThat(imported("nginx", lines).yaml())
+                .containsPattern("(?i)" + header.replaceFirst(" .*", "") + ": .*" + Pattern.quote(value));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            allow 10.0.0.0/8                      | [10.0.0.0/8]                 | none
+            allow 10.0.0.0/8; deny 10.64.0.0/10   | [10.0.0.0/10, 10.128.0.0/9]  | none
+            allow 10.0.0.0/31; deny 10.0.0.0/32   | [10.0.0.1/32]                | none
+            allow 10.0.0.0/8; deny 0.0.0.0/0      | []                           | none
+            timeout 5s                            | []                           | none
+            fallback_policy use                   | [0.0.0.0/0, ::/0]            | none
+            fallback_policy REQUIRE               | [0.0.0.0/0, ::/0]            | all
+            """)
+    void caddysProxyHeaderSendersAreNotItsTrustedProxies(String options, String from, String required)
+            throws IOException {
+        ImportResult result = imported(
+                "caddy",
+                "{; servers {; trusted_proxies static 192.0.2.1; listener_wrappers {; proxy_protocol {; " + options
+                        + "; }; }; }; }; :80");
+
+        assertSenders(result, from, required);
+        assertThat(result.yaml().replace("\"", "")).contains("trusted-proxies: [192.0.2.1/32]");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            bind :80 accept-proxy                                              | [0.0.0.0/0, ::/0] | all
+            bind :80; tcp-request connection expect-proxy layer4 if { src ::1 } | [::1/128]        | listed
+            """)
+    void haproxyTrustsNoForwardingHeadersOfProxyHeaderSenders(String lines, String from, String required)
+            throws IOException {
+        ImportResult result = imported("haproxy", "mode http; " + lines);
+
+        assertSenders(result, from, required);
+        assertThat(result.yaml()).doesNotContain("trusted-proxies");
     }
 }

@@ -5,7 +5,7 @@ import io.headgate.proxy.http2.Http2DownstreamConnection;
 import io.headgate.proxy.io.HttpChannelOptions;
 import io.headgate.proxy.l4.Layer4Listeners;
 import io.headgate.proxy.l4.TlsPassthrough;
-import io.headgate.proxy.route.HttpListener;
+import io.headgate.proxy.route.ProxyHeaderPolicy;
 import io.headgate.proxy.route.RouteAction;
 import io.headgate.proxy.route.SocketFile;
 import io.headgate.proxy.stats.ProxyEvent;
@@ -66,14 +66,16 @@ final class DownstreamChannelInitializer extends ChannelInitializer<Channel> {
         channel.closeFuture().addListener(_ -> listener.connectionClosed());
         HttpChannelOptions.apply(channel);
         InetSocketAddress peer = inet(channel.remoteAddress());
-        HttpListener configured = listener.listener();
-        if (configured.proxyProtocol() && configured.trusted().contains(peer.getAddress())) {
-            channel.pipeline()
-                    .addLast(new ProxyProtocolHandler(
-                            worker, listener, peer, client -> install(worker, listener, channel, client)));
+        ProxyHeaderPolicy policy = listener.listener().proxyProtocol();
+        if (policy.reads(peer.getAddress())) {
+            boolean isOptional = policy.required() == ProxyHeaderPolicy.Required.NONE;
+            channel.pipeline().addLast(new ProxyProtocolHandler(worker, listener, isOptional, source -> {
+                InetSocketAddress client = source != null && policy.trusts(peer.getAddress()) ? source : peer;
+                install(worker, listener, channel, client, source);
+            }));
         } else {
             worker.accepted(channel);
-            install(worker, listener, channel, peer);
+            install(worker, listener, channel, peer, /* proxySource= */ null);
         }
     }
 
@@ -86,19 +88,28 @@ final class DownstreamChannelInitializer extends ChannelInitializer<Channel> {
                 || worker.descriptors().admits(unix.fd().intValue());
     }
 
-    /** @param client the peer's address, or the one in a trusted peer's PROXY header */
-    private void install(ProxyWorker worker, HttpWorkerListener listener, Channel channel, InetSocketAddress client) {
+    /**
+     * @param client the peer's address, or the one in a trusted peer's PROXY header
+     * @param proxySource the address in any peer's PROXY header
+     */
+    private void install(
+            ProxyWorker worker,
+            HttpWorkerListener listener,
+            Channel channel,
+            InetSocketAddress client,
+            @Nullable InetSocketAddress proxySource) {
         InetSocketAddress local = inet(channel.localAddress());
         ServerTls tls = listener.listener().tls();
         if (tls == null) {
-            var connection = new DownstreamConnection(listener, client, local, /* tls= */ null, worker.requestPath());
+            var connection = new DownstreamConnection(
+                    listener, client, proxySource, local, /* tls= */ null, worker.requestPath());
             channel.pipeline().addLast(new Http1Downstream(worker, listener, connection));
         } else {
             RouteAction.Redirect redirect = listener.listener().redirect();
             if (redirect != null) {
                 channel.pipeline().addLast(new ClearTextDetector(() -> {
-                    var connection =
-                            new DownstreamConnection(listener, client, local, /* tls= */ null, worker.requestPath());
+                    var connection = new DownstreamConnection(
+                            listener, client, proxySource, local, /* tls= */ null, worker.requestPath());
                     connection.redirectAll(redirect);
                     return new Http1Downstream(worker, listener, connection);
                 }));
@@ -113,7 +124,8 @@ final class DownstreamChannelInitializer extends ChannelInitializer<Channel> {
                     worker.managedCertificates(),
                     local.getAddress());
             var hello = new ClientHelloHandler(planner, listener.headTimeoutNanos() / 1_000_000);
-            channel.pipeline().addLast(hello, new ProtocolChoice(worker, listener, channel, client, hello));
+            channel.pipeline()
+                    .addLast(hello, new ProtocolChoice(worker, listener, channel, client, proxySource, hello));
         }
     }
 
@@ -122,6 +134,7 @@ final class DownstreamChannelInitializer extends ChannelInitializer<Channel> {
         private final ProxyWorker worker;
         private final HttpWorkerListener listener;
         private final InetSocketAddress address;
+        private final @Nullable InetSocketAddress proxySource;
         private final PendingConnection pending;
         private final ClientHelloHandler hello;
         /** Netty can report one failure in two events. */
@@ -132,10 +145,12 @@ final class DownstreamChannelInitializer extends ChannelInitializer<Channel> {
                 HttpWorkerListener listener,
                 Channel channel,
                 InetSocketAddress address,
+                @Nullable InetSocketAddress proxySource,
                 ClientHelloHandler hello) {
             this.worker = worker;
             this.listener = listener;
             this.address = address;
+            this.proxySource = proxySource;
             this.hello = hello;
             pending = new PendingConnection(channel);
         }
@@ -187,7 +202,7 @@ final class DownstreamChannelInitializer extends ChannelInitializer<Channel> {
                 return;
             }
             var client = new DownstreamConnection(
-                    listener, address, inet(context.channel().localAddress()), tls, worker.requestPath());
+                    listener, address, proxySource, inet(context.channel().localAddress()), tls, worker.requestPath());
             if (ApplicationProtocolNames.HTTP_2.equals(ssl.applicationProtocol())) {
                 Http2DownstreamConnection http2 = new Http2DownstreamConnection(worker, listener, client);
                 pipeline.addLast(http2.handler());

@@ -14,14 +14,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the PROXY protocol header of a trusted peer, then has the rest of the pipeline built for the client that it
- * names. Confined to one event loop.
+ * Reads the PROXY protocol header of a peer, then has the rest of the pipeline built. Confined to one event loop.
  */
 final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
     private final ProxyWorker worker;
     private final HttpWorkerListener listener;
-    private final InetSocketAddress peer;
-    private final Consumer<InetSocketAddress> install;
+    private final boolean isOptional;
+    private final Consumer<@Nullable InetSocketAddress> install;
     private @Nullable PendingConnection pending;
     private @Nullable HeadTimer timer;
     private @Nullable ByteBuf received;
@@ -40,15 +39,15 @@ final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** @param install adds the handlers that come after this one */
+    /** @param install adds the handlers that come after this one, given the header's source address if there is one */
     ProxyProtocolHandler(
             ProxyWorker worker,
             HttpWorkerListener listener,
-            InetSocketAddress peer,
-            Consumer<InetSocketAddress> install) {
+            boolean isOptional,
+            Consumer<@Nullable InetSocketAddress> install) {
         this.worker = worker;
         this.listener = listener;
-        this.peer = peer;
+        this.isOptional = isOptional;
         this.install = install;
     }
 
@@ -71,17 +70,19 @@ final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
                 all, all.readerIndex(), Math.min(all.readableBytes(), ProxyProtocolHeader.MAX_BYTES), /* copy= */ true);
         switch (ProxyProtocolHeader.read(head, 0, head.length)) {
             case ProxyProtocolHeader.Incomplete() -> {}
+            case ProxyProtocolHeader.Malformed() when isOptional -> pass(context, all, 0, null);
             case ProxyProtocolHeader.Malformed() -> {
                 listener.stats().disconnected(DisconnectReason.PROXY_HEADER);
                 context.close();
             }
-            case ProxyProtocolHeader.Own(var length) -> pass(context, all, length, peer);
+            case ProxyProtocolHeader.Own(var length) -> pass(context, all, length, null);
             case ProxyProtocolHeader.Proxied(var length, var source, var _) -> pass(context, all, length, source);
         }
     }
 
-    private void pass(ChannelHandlerContext context, ByteBuf all, int headerLength, InetSocketAddress client) {
-        install.accept(client);
+    private void pass(
+            ChannelHandlerContext context, ByteBuf all, int headerLength, @Nullable InetSocketAddress source) {
+        install.accept(source);
         received = null;
         // Remove this handler first, because a later one may replay these bytes from the head of the pipeline.
         context.pipeline().remove(this);

@@ -132,7 +132,7 @@ final class ListenerCompiler {
                     case ListenerConfig.Target.Split(var shares) -> new TcpListener.Target.ToPools(shares(shares));
                     case ListenerConfig.Target.ByServerName(var names, var otherwise) -> byServerName(names, otherwise);
                 },
-                CidrBlock.networks(config.proxyProtocolFrom()),
+                config.proxyProtocol(),
                 config.headTimeout(),
                 config.idleTimeout(),
                 config.connections(),

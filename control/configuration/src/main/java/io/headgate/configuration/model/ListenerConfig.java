@@ -10,6 +10,7 @@ import io.headgate.nftables.KernelListener;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.proxy.message.ClientAccess;
 import io.headgate.proxy.message.ForwardingTrust;
+import io.headgate.proxy.route.ProxyHeaderPolicy;
 import io.headgate.proxy.route.SocketFile;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -96,7 +97,7 @@ public sealed interface ListenerConfig {
                         isIpv4Only,
                         /* socketFile= */ null,
                         tcp.target,
-                        tcp.proxyProtocolFrom,
+                        tcp.proxyProtocol,
                         tcp.headTimeout,
                         tcp.idleTimeout,
                         tcp.connections,
@@ -133,7 +134,7 @@ public sealed interface ListenerConfig {
      * @param transport clear text or TLS
      * @param http2 whether HTTP/2 is accepted as well as HTTP/1.1: by ALPN under TLS, by prior knowledge in clear text
      * @param trustedProxies peers whose {@code Forwarded} and {@code X-Forwarded-*} headers are trusted
-     * @param proxyProtocol whether trusted peers begin with a PROXY header, which names the client
+     * @param proxyProtocol the peers that begin with a PROXY header
      * @param dropsUnderscores whether only request headers whose names are letters, digits and hyphens are kept
      * @param forwarding the headers of trusted peers that are used, and not only passed on
      * @param errorPages by status, the bodies of errors for requests that have no route or cannot be read
@@ -153,7 +154,7 @@ public sealed interface ListenerConfig {
             ForwardingTrust forwarding,
             Map<Integer, Page> errorPages,
             List<CidrBlock> trustedProxies,
-            boolean proxyProtocol,
+            ProxyHeaderPolicy proxyProtocol,
             Timeouts timeouts,
             Limits limits,
             int externalPort)
@@ -163,9 +164,6 @@ public sealed interface ListenerConfig {
         public Http {
             errorPages = Map.copyOf(errorPages);
             trustedProxies = List.copyOf(trustedProxies);
-            if (proxyProtocol && trustedProxies.isEmpty()) {
-                throw new IllegalArgumentException("trustedProxies: none (expected: at least one with proxyProtocol)");
-            }
             if (externalPort != 0) {
                 EndpointAddress.PORT.check("externalPort", externalPort);
             }
@@ -269,7 +267,7 @@ public sealed interface ListenerConfig {
             private ForwardingTrust forwarding = ForwardingTrust.DEFAULT;
             private Map<Integer, Page> errorPages = Map.of();
             private List<CidrBlock> trustedProxies = List.of();
-            private boolean proxyProtocol;
+            private ProxyHeaderPolicy proxyProtocol = ProxyHeaderPolicy.OFF;
             private Timeouts timeouts = Timeouts.DEFAULT;
             private Limits limits = Limits.DEFAULT;
             private int externalPort;
@@ -326,7 +324,7 @@ public sealed interface ListenerConfig {
                 return this;
             }
 
-            public Builder proxyProtocol(boolean proxyProtocol) {
+            public Builder proxyProtocol(ProxyHeaderPolicy proxyProtocol) {
                 this.proxyProtocol = proxyProtocol;
                 return this;
             }
@@ -377,7 +375,7 @@ public sealed interface ListenerConfig {
     /**
      * A listener that forwards TCP connections.
      *
-     * @param proxyProtocolFrom the peers that first send a PROXY header with the client's address; empty for none
+     * @param proxyProtocol the peers that begin with a PROXY header, which cannot be optional
      * @param headTimeout the timeout for the data read before an endpoint is chosen: a PROXY header, a ClientHello, or
      *     the whole TLS handshake
      * @param idleTimeout the maximum time without a byte in either direction
@@ -392,7 +390,7 @@ public sealed interface ListenerConfig {
             boolean isIpv4Only,
             @Nullable SocketFile socketFile,
             Target target,
-            List<CidrBlock> proxyProtocolFrom,
+            ProxyHeaderPolicy proxyProtocol,
             Duration headTimeout,
             Duration idleTimeout,
             int connections,
@@ -403,7 +401,6 @@ public sealed interface ListenerConfig {
         public static final Duration DEFAULT_IDLE = Duration.ofHours(1);
 
         public Tcp {
-            proxyProtocolFrom = List.copyOf(proxyProtocolFrom);
             checkTimeout(HEAD, "headTimeout", headTimeout);
             checkTimeout(IDLE, "idleTimeout", idleTimeout);
             CONNECTIONS.check("connections", connections);
@@ -427,7 +424,7 @@ public sealed interface ListenerConfig {
                     /* isIpv4Only= */ false,
                     socketFile,
                     target,
-                    proxyProtocolFrom,
+                    ProxyHeaderPolicy.listed(CidrBlock.networks(proxyProtocolFrom)),
                     headTimeout,
                     idleTimeout,
                     connections,

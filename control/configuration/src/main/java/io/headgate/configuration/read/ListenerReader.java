@@ -30,6 +30,8 @@ import io.headgate.nftables.KernelListener;
 import io.headgate.proxy.message.ForwardingTrust;
 import io.headgate.proxy.message.ForwardingTrust.Header;
 import io.headgate.proxy.message.ForwardingTrust.Malformed;
+import io.headgate.proxy.route.ProxyHeaderPolicy;
+import io.headgate.proxy.route.ProxyHeaderPolicy.Required;
 import io.headgate.proxy.route.SocketFile;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -39,6 +41,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -179,7 +182,7 @@ public final class ListenerReader {
         var forwarding = forwarding(section);
         Map<Integer, ListenerConfig.Http.Page> errorPages =
                 section.read("error-pages", Map.of(), value -> ListenerErrorPages.read(value, files::exposedFile));
-        var proxyProtocol = proxyProtocol(section);
+        var proxyProtocol = proxyProtocol(section, trustedProxies, List.of(Required.values()));
         var timeouts = section.object("timeouts", ListenerReader::timeouts);
         var limits = section.object("limits", ListenerReader::limits);
         if (bind == null || transport == null || timeouts == null || limits == null) {
@@ -193,7 +196,7 @@ public final class ListenerReader {
                 .forwarding(forwarding)
                 .errorPages(errorPages)
                 .trustedProxies(trustedProxies)
-                .proxyProtocol(proxyProtocol && !trustedProxies.isEmpty())
+                .proxyProtocol(proxyProtocol)
                 .timeouts(timeouts)
                 .limits(limits)
                 .build();
@@ -214,13 +217,28 @@ public final class ListenerReader {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    private static boolean proxyProtocol(YamlSection section) {
-        boolean proxyProtocol = section.flag("proxy-protocol", false);
-        if (proxyProtocol && !section.has("trusted-proxies")) {
+    private static ProxyHeaderPolicy proxyProtocol(
+            YamlSection section, List<CidrBlock> trustedProxies, List<Required> accepted) {
+        YamlValue written = section.find("proxy-protocol");
+        if (written != null && written.isMapping()) {
+            return Objects.requireNonNullElse(
+                    written.object(keys -> proxyHeaderPolicy(keys, accepted)), ProxyHeaderPolicy.OFF);
+        }
+        if (!section.flag("proxy-protocol", false)) {
+            return ProxyHeaderPolicy.OFF;
+        }
+        if (!section.has("trusted-proxies")) {
             section.conflict(
                     "proxy-protocol", "requires trusted-proxies. List the networks that send the PROXY header there.");
         }
-        return proxyProtocol;
+        return ProxyHeaderPolicy.listed(CidrBlock.networks(trustedProxies));
+    }
+
+    private static @Nullable ProxyHeaderPolicy proxyHeaderPolicy(YamlSection section, List<Required> accepted) {
+        List<CidrBlock> from = section.require("from", value -> value.list(AddressReader::cidr));
+        Required required =
+                section.read("required", Required.LISTED, value -> value.oneOf(accepted, ListenerReader::keyword));
+        return from == null ? null : new ProxyHeaderPolicy(CidrBlock.networks(from), required);
     }
 
     private static Transport clearText(YamlSection section) {
@@ -350,7 +368,11 @@ public final class ListenerReader {
         refuseHttp(section, Protocol.TCP);
         var target = target(section);
         var proxies = trustedProxies(section, socket);
-        if (!proxyProtocol(section)) {
+        // The header cannot be optional, because a client may wait for the endpoint to send first.
+        var proxyProtocol = proxyProtocol(section, proxies, List.of(Required.LISTED, Required.ALL));
+        YamlValue written = section.find("proxy-protocol");
+        if (!proxies.isEmpty()
+                && (written == null || written.isMapping() || proxyProtocol.equals(ProxyHeaderPolicy.OFF))) {
             section.conflict("trusted-proxies", "requires proxy-protocol: true on a tcp listener");
         }
         var timeouts = section.object("timeouts", ListenerReader::tcpTimeouts);
@@ -367,7 +389,7 @@ public final class ListenerReader {
                 isIpv4Only(section),
                 socket,
                 target,
-                proxies,
+                proxyProtocol,
                 timeouts.head(),
                 timeouts.idle(),
                 connections,

@@ -65,7 +65,13 @@ final class TcpTestbed implements AutoCloseable {
 
     /** Loads or reloads the keys of the listener and the pools, in flow style. {@code DIR} is the directory. */
     void serve(String listener, String pools) throws Exception {
-        String text = "listeners: { db: { bind: '127.0.0.1:%d', %s } }\npools: { %s }".formatted(port, listener, pools);
+        serve(listener, pools, "");
+    }
+
+    /** As above, with further top-level keys. */
+    void serve(String listener, String pools, String rest) throws Exception {
+        String text = "listeners: { db: { bind: '127.0.0.1:%d', %s } }\npools: { %s }\n%s"
+                .formatted(port, listener, pools, rest);
         ConfigResult result = ConfigReader.read("front.yaml", text.replace("DIR", directory.toString()));
         if (!(result instanceof ConfigResult.Valid valid)) {
             throw new AssertionError(result);

@@ -198,7 +198,8 @@ final class GlobalOptions {
                 }
             }
             case "timeouts" -> option.children().forEach(timeout -> timeout(timeout, listener));
-            case "listener_wrappers" -> option.children().forEach(wrapper -> wrapper(wrapper, listener));
+            case "listener_wrappers" ->
+                option.children().forEach(wrapper -> wrapper(wrapper, option.children(), listener));
             case "metrics" -> option.entry().differs("Headgate has its own metrics: see the key admin.");
             case "log_credentials", "trace" ->
                 option.entry().differs("Headgate's logs have neither credentials nor traces.");
@@ -209,10 +210,6 @@ final class GlobalOptions {
             }
             default -> option.unsupported("Headgate's listeners have no such setting.");
         }
-    }
-
-    private static void trust(CaddyDirective ranges, OutputMap listener) {
-        CaddyValues.networks(ranges, ranges.args()).forEach(network -> listener.add("trusted-proxies", network));
     }
 
     private static void timeout(CaddyDirective option, OutputMap listener) {
@@ -226,11 +223,12 @@ final class GlobalOptions {
         }
     }
 
-    private static void wrapper(CaddyDirective wrapper, OutputMap listener) {
-        if (wrapper.name().equals("proxy_protocol")
-                && !wrapper.children("allow").isEmpty()) {
-            listener.put("proxy-protocol", true);
-            wrapper.children("allow").forEach(allow -> trust(allow, listener));
+    private static void wrapper(CaddyDirective wrapper, List<CaddyDirective> all, OutputMap listener) {
+        if (wrapper.name().equals("proxy_protocol")) {
+            boolean precedesTls = all.stream()
+                    .skip(all.indexOf(wrapper))
+                    .anyMatch(later -> later.name().equals("tls"));
+            ProxyProtocolWrapper.configure(wrapper, precedesTls, listener);
         } else if (wrapper.name().equals("http_redirect")) {
             // A socket file has no port to redirect to.
             String bind = String.valueOf(listener.get("bind"));
@@ -243,7 +241,7 @@ final class GlobalOptions {
                 listener.put("redirect-to-https", OutputMap.of("port", Integer.parseInt(bind.replaceFirst(".*:", ""))));
             }
         } else if (!wrapper.name().equals("tls")) {
-            wrapper.unsupported("Headgate only has proxy-protocol, for the networks in trusted-proxies.");
+            wrapper.unsupported("Headgate has equivalents only of proxy_protocol and http_redirect.");
         }
     }
 }

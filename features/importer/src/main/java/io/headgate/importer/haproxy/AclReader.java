@@ -171,7 +171,7 @@ record AclReader(
         if (fetch.equals("src")
                 && rule.ruleSet().equals("tcp-request connection")
                 && branch.bind().options().has("accept-proxy")) {
-            return new Undecidable("The rule tests the sender of the PROXY header. List it in trusted-proxies.");
+            return new Undecidable("The rule tests the sender of the PROXY header. List it in proxy-protocol.from.");
         }
         if (branch.isTcp() && !UnsetVariables.in(patterns.toString()).isEmpty()) {
             return AclComparison.NEEDS_VARIABLE;

@@ -7,10 +7,12 @@ import io.headgate.importer.haproxy.syntax.KeywordOptions;
 import io.headgate.importer.haproxy.syntax.KeywordOptions.Option;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
+import io.headgate.importer.output.ProxyProtocolOutput;
 import io.headgate.importer.output.UniqueNames;
 import io.headgate.importer.output.Units;
 import io.headgate.importer.source.Ledger;
 import io.headgate.importer.tls.ClientAuthSettings;
+import io.headgate.proxy.route.ProxyHeaderPolicy.Required;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -29,9 +31,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Translates frontends to listeners and to the routes of the host {@code *}. Used for one import. */
 final class FrontendTranslator {
-    private static final List<String> THIS_MACHINE = List.of("127.0.0.0/8", "::1/128");
-    private static final List<String> PRIVATE_NETWORKS =
-            List.of("127.0.0.0/8", "::1/128", "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7");
     private static final int MAX_CONNECTIONS = 10_000_000;
     static final int DEFAULT_BUFFER_BYTES = 16 << 10;
     private static final int MAX_HEAD_BYTES = 1 << 20;
@@ -232,8 +231,8 @@ final class FrontendTranslator {
         putTimeout(listener, "idle", frontend.timeout("http-keep-alive").or(() -> head));
         putTimeout(listener, "body", frontend.timeout("client"));
         List<String> senders = actions.proxySenders(start);
-        if (!senders.isEmpty()) {
-            listener.put("proxy-protocol", true).put("trusted-proxies", senders);
+        if (!senders.isEmpty() && !start.bind().options().has("accept-proxy")) {
+            ProxyProtocolOutput.addTo(listener, senders, Required.LISTED);
         }
         if (!start.bind().isTls()
                 && !start.bind().hasHttp2()
@@ -309,19 +308,8 @@ final class FrontendTranslator {
             });
         }
         if (options.has("accept-proxy")) {
-            listener.put("proxy-protocol", true).put("trusted-proxies", trustedProxies(address));
+            ProxyProtocolOutput.addTo(listener, ProxyProtocolOutput.ANY_PEER, Required.ALL);
         }
-    }
-
-    /** HAProxy accepts a PROXY header from any peer, but Headgate needs a list. */
-    private static List<String> trustedProxies(BindAddress address) {
-        if (address.isLocal()) {
-            return address.port() == 0 ? List.of("0.0.0.0/32") : THIS_MACHINE;
-        }
-        address.line()
-                .entry()
-                .differs("Private networks may send PROXY headers. Narrow trusted-proxies to your proxies.");
-        return PRIVATE_NETWORKS;
     }
 
     private void share(List<PlannedRoute> routes, String listener, int port, BindAddress address) {

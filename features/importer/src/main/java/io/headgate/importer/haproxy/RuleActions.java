@@ -87,7 +87,7 @@ final class RuleActions {
         if (name.equals("expect-proxy")
                 && !branch.isTcp()
                 && !proxySenders(branch).isEmpty()) {
-            entry.differs("These networks are the listener's trusted-proxies, whose forwarding headers count too.");
+            entry.translated();
             return Optional.empty();
         }
         if (rule.action().is("normalize-uri") && rule.action().word(1).matches("path-strip-dot(dot)?")) {

@@ -110,10 +110,6 @@ final class LogVariables {
                     "$sent_http_NAME lacks the headers that the connection adds, such as Date.",
                     Cause.ALWAYS),
             new Difference(
-                    "proxy_protocol_(addr|port)",
-                    "$proxy_protocol_addr and $proxy_protocol_port are the client's, even without a PROXY header.",
-                    Cause.ALWAYS),
-            new Difference(
                     "scheme|https|request_id",
                     "$scheme, $https and $request_id have the values that a trusted proxy sends.",
                     Cause.TRUSTED_PROXIES));
@@ -145,7 +141,6 @@ final class LogVariables {
             case "set" -> addIf(Cause.REWRITE, first(directive).equalsIgnoreCase("$args"));
             case "error_page", "internal" -> causes.add(Cause.INTERNAL_REDIRECT);
             case "set_real_ip_from" -> causes.add(Cause.TRUSTED_PROXIES);
-            case "listen" -> addIf(Cause.TRUSTED_PROXIES, directive.args().contains("proxy_protocol"));
             case "upstream" -> {
                 List<NginxDirective> servers = directive.children("server");
                 addIf(Cause.SEVERAL_SERVERS, servers.size() > 1);

@@ -43,10 +43,10 @@ final class NginxVariables {
 
     private static final Map<String, String> EQUIVALENTS = Map.ofEntries(
             Map.entry("remote_addr", "client"),
-            Map.entry("proxy_protocol_addr", "client"),
+            Map.entry("proxy_protocol_addr", "proxy-protocol-address"),
             Map.entry("proxy_add_x_forwarded_for", "client"),
             Map.entry("remote_port", "client-port"),
-            Map.entry("proxy_protocol_port", "client-port"),
+            Map.entry("proxy_protocol_port", "proxy-protocol-port"),
             Map.entry("realip_remote_addr", "peer"),
             Map.entry("host", "host"),
             Map.entry("http_host", "authority"),

@@ -93,19 +93,26 @@ final class ProxyHeaders {
         String name = ResponseFilters.headerName(header);
         String text = header.arg(1);
         boolean isDefault = FORWARDING_DEFAULTS.matcher(name + " " + text).matches();
-        boolean needsMap =
-                isDefault && name.equals("x-forwarded-for") && request.server.translation.realIp.isLookedUp(scope);
+        RealIp realIp = request.server.translation.realIp;
+        boolean needsMap = isDefault && name.equals("x-forwarded-for") && realIp.isLookedUp(scope);
         if (needsMap && text.equals("$proxy_add_x_forwarded_for")) {
             header.entry().differs("The header has only the client's address.");
         }
+        // Headgate's default has the client's address, and keeps what a trusted proxy sends.
+        boolean isReplaced = text.equals("$proxy_protocol_addr")
+                || (text.matches("\\$(remote_addr|scheme)") && realIp.trustsProxies(request.server.scope));
         if (name.equals("host")) {
             setHost(header);
         } else if (name.equals("upgrade") && !text.isEmpty() && !text.contains("$")) {
             header.entry().differs("Headgate asks the endpoint for an upgrade only if the client does.");
         } else if (ReservedHeaders.isManaged(name)) {
             header.entry().unnecessary("Headgate manages this header, and forwards WebSocket upgrades by default.");
-        } else if (isDefault && !needsMap && passesClientHeaders()) {
-            header.entry().unnecessary("Headgate sends this header by default.");
+        } else if (isDefault && !needsMap && !isReplaced && passesClientHeaders()) {
+            if (name.equals("x-request-id") && realIp.trustsProxies(request.server.scope)) {
+                header.entry().differs("Headgate keeps the request id that a trusted proxy sends.");
+            } else {
+                header.entry().unnecessary("Headgate sends this header by default.");
+            }
         } else if (FORWARDING.matcher(name).matches() && !isFixed(text) && !isDefault) {
             header.entry().differs("Headgate sets this header itself, and takes it only from trusted-proxies.");
         } else if (text.equals("$remote_user")

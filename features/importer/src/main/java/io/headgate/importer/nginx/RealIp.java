@@ -9,7 +9,9 @@ import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.nginx.syntax.NginxValues;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.OutputTable.Match;
+import io.headgate.importer.output.ProxyProtocolOutput;
 import io.headgate.importer.output.ValueTemplate;
+import io.headgate.proxy.route.ProxyHeaderPolicy.Required;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,9 +19,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Translates {@code set_real_ip_from} and {@code real_ip_header}, which decide the value of {@code $remote_addr}.
@@ -28,6 +30,9 @@ import java.util.stream.Stream;
  * <p>Headgate's {@code ${client}} comes from X-Forwarded-For, by one list of proxies per listener. That cannot stand in
  * for another header, even if the proxy sends both: a client could put any address before the proxy's own entry. For a
  * server with other settings, two maps therefore repeat nginx's steps on the peer and the header.
+ *
+ * <p>With {@code listen ... proxy_protocol}, every peer must send a PROXY header. Its address becomes the client's only
+ * by {@code real_ip_header proxy_protocol}, or in a stream server. nginx always tests the TCP peer for trust.
  */
 final class RealIp {
     static final ValueTemplate CLIENT = ValueTemplate.variable("client");
@@ -48,9 +53,6 @@ final class RealIp {
                     "[ ,]",
                     "[ ,]*$");
 
-    private static final List<String> PRIVATE_NETWORKS =
-            List.of("127.0.0.0/8", "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "::1/128", "fc00::/7");
-
     private final NginxTranslation translation;
 
     /** The servers in which maps supply the address, and the http block if they inherit its settings. */
@@ -59,7 +61,11 @@ final class RealIp {
     /** The {@code set_real_ip_from} directives that give nginx an address which Headgate cannot find. */
     private final Set<NginxDirective> untranslated = new HashSet<>();
 
+    private final Set<NginxDirective> behindTrustedProxies = new HashSet<>();
     private final Map<NginxDirective, ValueTemplate> addresses = new HashMap<>();
+
+    /** Whether the configuration reads {@code $realip_remote_addr}; null until that is needed. */
+    private @Nullable Boolean usesOriginalPeer;
 
     RealIp(NginxTranslation translation) {
         this.translation = translation;
@@ -67,60 +73,74 @@ final class RealIp {
 
     /** Makes a listener trust the proxies that all its servers trust, and decides which servers need maps. */
     void addTo(OutputMap listener, List<NginxScope> servers, List<NginxDirective> listens) {
-        Set<String> trusted = networks(servers.getFirst());
-        servers.forEach(server -> trusted.retainAll(networks(server)));
-        Optional<NginxDirective> proxyProtocol = listens.stream()
-                .filter(listen -> listen.args().contains(PROXY_PROTOCOL))
-                .findFirst();
-        servers.forEach(server -> compare(server, trusted, proxyProtocol.isPresent()));
-        if (proxyProtocol.isPresent()) {
-            listener.put("proxy-protocol", true);
-            if (trusted.isEmpty()) {
-                proxyProtocol
-                        .get()
-                        .entry()
-                        .differs("Headgate expects the PROXY header only from trusted-proxies,"
-                                + " which lists the private networks. Narrow it to your proxies.");
-                trusted.addAll(PRIVATE_NETWORKS);
-            }
+        Set<String> common = networks(servers.getFirst());
+        servers.forEach(server -> common.retainAll(networks(server)));
+        boolean hasProxyProtocol =
+                listens.stream().anyMatch(listen -> listen.args().contains(PROXY_PROTOCOL));
+        boolean readsHttpHeader = servers.stream().anyMatch(server -> !readsProxyHeader(server));
+        // The listener replaces the peer's address for all servers, so none of them may need the original.
+        boolean replacesPeer = "tcp".equals(listener.get("protocol"))
+                || (!readsHttpHeader
+                        && !usesOriginalPeer()
+                        && servers.stream()
+                                .allMatch(server -> networks(server).equals(common)
+                                        && locationsWithSettings(server).isEmpty()));
+        if (hasProxyProtocol) {
+            ProxyProtocolOutput.addTo(listener, replacesPeer ? common : Set.of(), Required.ALL);
         }
-        if (!trusted.isEmpty()) {
-            listener.put("trusted-proxies", trusted);
-            if (!"tcp".equals(listener.get("protocol"))) {
-                nameHeaders(listener, servers, proxyProtocol.isPresent());
-            }
+        if (replacesPeer) {
+            servers.forEach(server -> server.find(HEADER).ifPresent(NginxDirective::use));
+        } else {
+            servers.forEach(server -> compare(server, readsHttpHeader ? common : Set.of()));
         }
-    }
-
-    /** Without the PROXY protocol, X-Forwarded-For also stands in for other headers where no map applies. */
-    private static void nameHeaders(OutputMap listener, List<NginxScope> servers, boolean hasProxyProtocol) {
-        if (!hasProxyProtocol
-                || servers.stream().anyMatch(server -> header(server).equals("x-forwarded-for"))) {
+        if (common.isEmpty() || "tcp".equals(listener.get("protocol"))) {
+            return;
+        }
+        boolean readsScheme = redirectsByForwardedScheme(servers);
+        if (readsHttpHeader || readsScheme) {
+            listener.put("trusted-proxies", common);
+            servers.forEach(server -> behindTrustedProxies.add(server.block()));
+        }
+        if (readsHttpHeader) {
+            // X-Forwarded-For also stands in for other headers where no map applies.
             listener.add("forwarded-headers", "x-forwarded-for").put("malformed-forwarded-for", "split");
         }
-        // Such a redirect is translated with ${scheme}.
-        if (servers.stream()
-                .flatMap(server -> server.block().descendants())
-                .flatMap(directive -> directive.args().stream())
-                .anyMatch(arg -> arg.matches("(?is)\\$\\{?http_x_forwarded_proto}?://.*"))) {
+        if (readsScheme) {
             listener.add("forwarded-headers", "x-forwarded-proto");
         }
     }
 
-    private void compare(NginxScope server, Set<String> trusted, boolean hasProxyProtocol) {
-        String header = server.value(HEADER, hasProxyProtocol ? PROXY_PROTOCOL : "X-Real-IP");
-        boolean isRecursive = server.isOn("real_ip_recursive") || header.equals(PROXY_PROTOCOL);
-        List<NginxScope> nested = new ArrayList<>();
-        addLocationsWithSettings(server, nested);
+    private boolean usesOriginalPeer() {
+        if (usesOriginalPeer == null) {
+            usesOriginalPeer = translation
+                    .top
+                    .block()
+                    .descendants()
+                    .flatMap(directive -> directive.args().stream())
+                    .anyMatch(arg -> arg.toLowerCase(Locale.ROOT).contains("realip_remote_addr"));
+        }
+        return usesOriginalPeer;
+    }
+
+    /** Such a redirect is translated with {@code ${scheme}}. */
+    private static boolean redirectsByForwardedScheme(List<NginxScope> servers) {
+        return servers.stream()
+                .flatMap(server -> server.block().descendants())
+                .flatMap(directive -> directive.args().stream())
+                .anyMatch(arg -> arg.matches("(?is)\\$\\{?http_x_forwarded_proto}?://.*"));
+    }
+
+    private void compare(NginxScope server, Set<String> trusted) {
+        String header = server.value(HEADER, "X-Real-IP");
+        boolean isRecursive = server.isOn("real_ip_recursive");
+        List<NginxScope> nested = locationsWithSettings(server);
         boolean hasSameProxies = networks(server).equals(trusted);
-        boolean isSame = server.all(FROM).isEmpty()
-                || (hasSameProxies && header.matches("(?i)x-forwarded-for|" + PROXY_PROTOCOL));
+        boolean isSame = server.all(FROM).isEmpty() || (hasSameProxies && header.equalsIgnoreCase("x-forwarded-for"));
         // Headgate always searches recursively, which lets a client within the trusted networks choose its address.
         boolean isWeaker = !isRecursive
                 && !server.all(FROM).isEmpty()
                 && (trusted.stream().anyMatch(network -> network.endsWith("/0")) || restrictsByAddress(server));
         if ((!isSame || isWeaker || !nested.isEmpty())
-                && !hasProxyProtocol
                 && canLookUp(server)
                 && nested.stream().allMatch(RealIp::canLookUp)) {
             lookedUp.add(server.block());
@@ -167,6 +187,12 @@ final class RealIp {
         };
     }
 
+    private static List<NginxScope> locationsWithSettings(NginxScope server) {
+        List<NginxScope> found = new ArrayList<>();
+        addLocationsWithSettings(server, found);
+        return found;
+    }
+
     private static void addLocationsWithSettings(NginxScope outer, List<NginxScope> found) {
         for (NginxDirective block : outer.own("location")) {
             NginxScope location = outer.enter(block);
@@ -180,10 +206,12 @@ final class RealIp {
     /** A map reads one value of a header, and cannot follow a chain of proxies. */
     private static boolean canLookUp(NginxScope scope) {
         String header = header(scope);
-        return header.matches("[a-z0-9-]+")
-                && !(header.contains("forwarded") && scope.isOn("real_ip_recursive"))
-                && scope.all("listen").stream()
-                        .noneMatch(listen -> listen.args().contains(PROXY_PROTOCOL));
+        return readsProxyHeader(scope)
+                || (header.matches("[a-z0-9-]+") && !(header.contains("forwarded") && scope.isOn("real_ip_recursive")));
+    }
+
+    private static boolean readsProxyHeader(NginxScope scope) {
+        return header(scope).equals(PROXY_PROTOCOL);
     }
 
     private static String header(NginxScope scope) {
@@ -192,16 +220,22 @@ final class RealIp {
 
     private void reportMaps(NginxScope scope) {
         networks(scope);
+        String source = readsProxyHeader(scope)
+                ? "the PROXY header"
+                : "the last value of " + header(scope)
+                        + (header(scope).equals("x-forwarded-for")
+                                ? ""
+                                : ", where nginx reads the first of several lines");
         scope.find(HEADER)
                 .or(() -> scope.find(FROM))
                 .filter(_ -> !scope.all(FROM).isEmpty())
                 .ifPresent(directive -> directive
                         .entry()
-                        .differs("A map takes the client's address from the last value of " + header(scope)
-                                + (header(scope).equals("x-forwarded-for")
-                                        ? ""
-                                        : ", where nginx reads the first of several lines")
-                                + ". Load balancing by address still uses trusted-proxies and X-Forwarded-For."));
+                        .differs("A map takes the client's address from " + source
+                                + ". Load balancing by address still uses "
+                                + (readsProxyHeader(scope)
+                                        ? "that of the load balancer."
+                                        : "trusted-proxies and X-Forwarded-For.")));
     }
 
     private Set<String> networks(NginxScope scope) {
@@ -224,6 +258,11 @@ final class RealIp {
         request.scope.all(FROM).stream()
                 .filter(untranslated::contains)
                 .forEach(from -> NginxAccess.deny(request, from, advice));
+    }
+
+    /** Whether a listener of the server passes on the forwarding headers of some peers. */
+    boolean trustsProxies(NginxScope server) {
+        return behindTrustedProxies.contains(server.block());
     }
 
     /** Whether maps supply the address in a block. */
@@ -260,7 +299,8 @@ final class RealIp {
                 .lookups
                 .of(from, new Lookup(Kind.PART, "trusted-peer", PEER, trusted, Map.of()))
                 .plus(" ")
-                .plus(ValueTemplate.variable("header." + header(scope)));
+                .plus(ValueTemplate.variable(
+                        readsProxyHeader(scope) ? "proxy-protocol-address" : "header." + header(scope)));
         var last = Row.of(translation.regex(from, LAST_ADDRESS, /* ignoreCase= */ true), ValueTemplate.variable("1"));
         LookupTable table = LookupTable.inOrder(List.of(last), Lookups.parameter("else"));
         return translation.lookups.of(

@@ -79,13 +79,6 @@ final class StreamServers {
         server.find("ssl_verify_client")
                 .filter(verify -> verify.arg(0).equals("on") && NginxClientAuth.policy(translation, server) == null)
                 .ifPresent(verify -> deny.accept(verify, "Name the trusted CAs with ssl_client_certificate."));
-        if (server.all("set_real_ip_from").isEmpty()
-                && server.own("listen").stream()
-                        .anyMatch(listen -> listen.args().contains("proxy_protocol"))) {
-            server.all("deny")
-                    .forEach(rule -> deny.accept(
-                            rule, "nginx tests the proxy's address, and Headgate the client's. Add set_real_ip_from."));
-        }
         return unknown > 0 || !denied.isEmpty();
     }
 
@@ -185,7 +178,7 @@ final class StreamServers {
     /** Adds a further server of a socket to the listener of its default server. */
     private static void addByName(NginxScope server, OutputMap own, OutputMap listener) {
         List<String> names = NginxHosts.names(server).toList();
-        boolean admitsAlike = Stream.of("access", "trusted-proxies")
+        boolean admitsAlike = Stream.of("access", "proxy-protocol")
                         .allMatch(key -> Objects.equals(own.get(key), listener.get(key)))
                 && own.has("certificates") == listener.has("certificates")
                 && Objects.equals(

@@ -249,11 +249,11 @@ final class HaproxyImporterTest {
     }
 
     @Test
-    void proxyHeadersAreAcceptedFromPrivateNetworks() throws IOException {
+    void proxyHeadersAreAcceptedFromEveryPeer() throws IOException {
         ImportedProxy imported = listen("bind :81 accept-proxy; http-request deny unless { src 10.0.0.1 }");
 
-        assertThat(imported.reported(Verdict.DIFFERS)).contains("bind :81 accept-proxy");
-        assertThat(imported.output()).contains("\"::1/128\", \"10.0.0.0/8\"");
+        assertThat(imported.reported(Verdict.DIFFERS)).doesNotContain("bind :81 accept-proxy");
+        assertThat(imported.output()).contains("0.0.0.0/0", "::/0", "required: all");
     }
 
     @ParameterizedTest

@@ -68,7 +68,7 @@ final class LessCommonFormsTest {
     rs redirect location /login if { status 401 403 }                 => status: [401, 403]
     rs deny if { status ge 500 }                                      => 500-599
     monitor-uri /up; monitor fail if { hdr(a) b }                     => status: 503
-    tcp-request connection expect-proxy layer4 if { src 10.0.0.0/8 }  => trusted-proxies: ["10.0.0.0/8"]
+    tcp-request connection expect-proxy layer4 if { src 10.0.0.0/8 }  => from: ["10.0.0.0/8"]
     option disable-h2-upgrade                                         => http2: false
     timeout srvtimeout 7s                                             => per-try-timeout: 7s
     use_backend d; backend d; mode http; dispatch d:81                => d:81

@@ -321,13 +321,13 @@ final class NginxOperationTest extends NginxImportFixture {
     }
 
     @Test
-    void aStreamRuleForTheProxysAddressIsDenied() throws IOException {
+    void aStreamRuleWithoutRealIpTestsTheProxysAddress() throws IOException {
         String source = """
                 stream { server { listen 81 proxy_protocol; allow 10.0.0.1; deny all; proxy_pass 10.0.0.2:81; }
                     server { listen 82; proxy_pass 10.0.0.2:82; } }
                 """;
 
-        assertThat(reported(source, Verdict.DENIED)).contains("deny all");
-        assertThat(output(source)).doesNotContain(":81");
+        assertThat(reported(source, Verdict.DENIED)).isEmpty();
+        assertThat(output(source)).contains("from: []", "required: all");
     }
 }

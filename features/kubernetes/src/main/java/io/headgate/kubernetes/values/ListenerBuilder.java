@@ -1,5 +1,6 @@
 package io.headgate.kubernetes.values;
 
+import io.headgate.configuration.model.CidrBlock;
 import io.headgate.configuration.model.ClientAuthConfig;
 import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.model.ListenerConfig.Certificate;
@@ -9,6 +10,7 @@ import io.headgate.configuration.model.ListenerConfig.Transport;
 import io.headgate.configuration.model.ListenerConfig.Udp;
 import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.kubernetes.settings.ControllerSettings;
+import io.headgate.proxy.route.ProxyHeaderPolicy;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -77,7 +79,8 @@ public final class ListenerBuilder {
     private Http http(Transport transport) {
         return Http.builder(position, name, bind, transport)
                 .trustedProxies(settings.trustedProxies())
-                .proxyProtocol(settings.proxyProtocol())
+                .proxyProtocol(ProxyHeaderPolicy.listed(
+                        CidrBlock.networks(settings.proxyProtocol() ? settings.trustedProxies() : List.of())))
                 .timeouts(TIMEOUTS)
                 .limits(LIMITS)
                 .build();

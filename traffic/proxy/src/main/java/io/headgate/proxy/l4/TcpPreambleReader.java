@@ -18,6 +18,7 @@ final class TcpPreambleReader {
     private static final int FIRST_BYTES = 2048;
 
     private boolean awaitsHeader;
+    private final boolean trustsHeader;
     private final boolean awaitsHello;
     private byte[] received = new byte[FIRST_BYTES];
     private int length;
@@ -36,14 +37,17 @@ final class TcpPreambleReader {
         record Refused(DisconnectReason reason) implements Step {}
     }
 
-    TcpPreambleReader(boolean awaitsHeader, boolean awaitsHello) {
+    /** @param trustsHeader false if the addresses in the PROXY header are discarded */
+    TcpPreambleReader(boolean awaitsHeader, boolean trustsHeader, boolean awaitsHello) {
+        this.trustsHeader = trustsHeader;
         this.awaitsHeader = awaitsHeader;
         this.awaitsHello = awaitsHello;
     }
 
     /** Returns a complete preamble for {@code bytes} that the caller has already read from the connection. */
     static TcpPreambleReader complete(byte[] bytes, String serverName) {
-        var preamble = new TcpPreambleReader(/* awaitsHeader= */ false, /* awaitsHello= */ false);
+        var preamble =
+                new TcpPreambleReader(/* awaitsHeader= */ false, /* trustsHeader= */ false, /* awaitsHello= */ false);
         preamble.received = bytes;
         preamble.length = bytes.length;
         preamble.serverName = serverName;
@@ -73,8 +77,8 @@ final class TcpPreambleReader {
                 case ProxyProtocolHeader.Own(var bytes) -> start = bytes;
                 case ProxyProtocolHeader.Proxied(var bytes, var from, var to) -> {
                     start = bytes;
-                    source = from;
-                    destination = to;
+                    source = trustsHeader ? from : null;
+                    destination = trustsHeader ? to : null;
                 }
             }
             awaitsHeader = false;

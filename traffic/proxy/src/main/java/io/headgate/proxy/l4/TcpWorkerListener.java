@@ -78,7 +78,7 @@ public final class TcpWorkerListener extends TimerWheel.Timer {
     /** Takes a slot for a new connection, which must then be passed to {@link #accepted}, or counts its rejection. */
     boolean admits(int descriptor, InetAddress peer) {
         // The client behind a trusted proxy is checked after the PROXY header.
-        if (!allows(peer) && !listener.proxyProtocolFrom().contains(peer)) {
+        if (!allows(peer) && !listener.proxyProtocol().trusts(peer)) {
             stats.disconnected(DisconnectReason.ACCESS_DENIED);
             return false;
         }
@@ -125,9 +125,11 @@ public final class TcpWorkerListener extends TimerWheel.Timer {
     /** Returns a reader for the preamble that this peer must send before it is routed, or null if none is needed. */
     @Nullable
     TcpPreambleReader pendingPreamble(InetAddress peer) {
-        boolean header = listener.proxyProtocolFrom().contains(peer);
+        boolean header = listener.proxyProtocol().reads(peer);
         boolean hello = listener.tls() != null || listener.target() instanceof TcpListener.Target.ByServerName;
-        return header || hello ? new TcpPreambleReader(header, hello) : null;
+        return header || hello
+                ? new TcpPreambleReader(header, listener.proxyProtocol().trusts(peer), hello)
+                : null;
     }
 
     void preambleStarted(TcpRelay relay) {

@@ -154,6 +154,40 @@ final class ForwardedHeaderParser {
         return checked(in, start, colons == 1 ? colon : end);
     }
 
+    /**
+     * Like {@link #literal}, with Caddy's syntax: brackets only before a port, IPv4 only as a dotted quad without
+     * leading zeros, and a zone that is ignored.
+     */
+    static long strictLiteral(byte[] in, long node) {
+        if (node == NONE || from(node) == to(node)) {
+            return NONE;
+        }
+        int start = from(node);
+        int end = to(node);
+        if (in[start] == '[') {
+            start++;
+            end = indexOf(in, start, end, ']');
+            if (end + 1 >= to(node) || in[end + 1] != ':') {
+                return NONE;
+            }
+        } else {
+            int colon = indexOf(in, start, end, ':');
+            end = colon < end && indexOf(in, colon + 1, end, ':') == end ? colon : end;
+        }
+        end = indexOf(in, start, end, '%');
+        long literal = checked(in, start, end);
+        return literal != NONE && indexOf(in, start, end, ':') == end && ipv4(in, start, end) < 0 ? NONE : literal;
+    }
+
+    /** Returns {@code to} if the character is absent. */
+    private static int indexOf(byte[] in, int from, int to, char wanted) {
+        int at = from;
+        while (at < to && in[at] != wanted) {
+            at++;
+        }
+        return at;
+    }
+
     private static long checked(byte[] in, int from, int to) {
         for (int i = from; i < to; i++) {
             if (in[i] != '.' && in[i] != ':' && Character.digit(in[i], 16) < 0) {

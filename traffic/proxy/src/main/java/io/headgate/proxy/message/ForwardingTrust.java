@@ -29,7 +29,7 @@ public record ForwardingTrust(Set<Header> headers, Malformed malformed, boolean 
         STOP,
         /** Like {@link #STOP}, but spaces separate entries too, and empty ones are ignored, as in nginx. */
         SPLIT,
-        /** The entry is ignored, as in Caddy. */
+        /** The entry is ignored. Addresses must have the strict syntax of Caddy. */
         SKIP
     }
 }

@@ -10,6 +10,7 @@ import io.headgate.http.RequestHead;
 import io.headgate.proxy.message.ForwardingTrust.Header;
 import io.headgate.proxy.message.ForwardingTrust.Malformed;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,8 @@ public final class RequestOrigin implements MatchContext {
     private final Malformed malformed;
     private final boolean sendsHost;
 
+    private @Nullable InetSocketAddress proxySource;
+
     // State of the current request.
     private HeaderStyle headerStyle = HeaderStyle.NONE;
     private byte[] address;
@@ -93,6 +96,16 @@ public final class RequestOrigin implements MatchContext {
         peerText = ascii(scope < 0 ? literal : literal.substring(0, scope));
         address = peerAddress;
         this.secure = secure;
+    }
+
+    /** Records the source address in the connection's PROXY header, or null. */
+    public void proxySource(@Nullable InetSocketAddress source) {
+        proxySource = source;
+    }
+
+    /** Returns the source address in the connection's PROXY header, or null. Its sender may be untrusted. */
+    public @Nullable InetSocketAddress proxySource() {
+        return proxySource;
     }
 
     /** Whether {@code X-Forwarded-Host} is always the request's {@code Host}. */
@@ -137,7 +150,7 @@ public final class RequestOrigin implements MatchContext {
                 break;
             }
             reached = i;
-            long literal = ForwardedHeaderParser.literal(head, node);
+            long literal = literal(node);
             byte[] found =
                     literal == ForwardedHeaderParser.NONE ? null : ForwardedHeaderParser.address(head, literal, ipv4);
             if (found != null) {
@@ -176,6 +189,12 @@ public final class RequestOrigin implements MatchContext {
         long element = ForwardedHeaderParser.element(request, HeaderId.FORWARDED, fromRight);
         long node = ForwardedHeaderParser.parameter(head, element, ForwardedHeaderParser.FOR);
         return node == ForwardedHeaderParser.NONE && element != ForwardedHeaderParser.NONE ? /* empty= */ 0 : node;
+    }
+
+    private long literal(long node) {
+        return malformed == Malformed.SKIP && headerStyle == HeaderStyle.X_FORWARDED
+                ? ForwardedHeaderParser.strictLiteral(head, node)
+                : ForwardedHeaderParser.literal(head, node);
     }
 
     /** Most proxies replace these headers instead of appending, so there may be fewer elements than addresses. */
@@ -333,7 +352,7 @@ public final class RequestOrigin implements MatchContext {
     }
 
     private boolean isAddress(long node) {
-        long literal = ForwardedHeaderParser.literal(head, node);
+        long literal = literal(node);
         return literal != ForwardedHeaderParser.NONE
                 && ForwardedHeaderParser.address(head, literal, new byte[4]) != null;
     }
@@ -368,7 +387,7 @@ public final class RequestOrigin implements MatchContext {
     }
 
     private void putAddress(ByteSink out, RequestHead request, int fromRight) {
-        long literal = ForwardedHeaderParser.literal(head, node(request, fromRight));
+        long literal = literal(node(request, fromRight));
         out.put(head, ForwardedHeaderParser.from(literal), ForwardedHeaderParser.to(literal));
     }
 }

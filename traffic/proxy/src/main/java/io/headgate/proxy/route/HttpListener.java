@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param http2Streams the limit of concurrent streams on one HTTP/2 connection, {@code 1..}; 0 disables HTTP/2
  * @param timeouts see {@link Timeouts}
  * @param trusted peers whose {@code X-Forwarded-*}, {@code Forwarded} and {@code X-Request-Id} are accepted
- * @param proxyProtocol whether trusted peers begin with a PROXY header
+ * @param proxyProtocol the peers that begin with a PROXY header
  * @param redirect the response to requests that did not arrive over HTTPS; null to route them or, with
  *     {@code tls}, to close their connection
  * @param hosts the virtual hosts by name
@@ -47,7 +47,7 @@ public record HttpListener(
         int http2Streams,
         Timeouts timeouts,
         CidrSet trusted,
-        boolean proxyProtocol,
+        ProxyHeaderPolicy proxyProtocol,
         RouteAction.@Nullable Redirect redirect,
         HostTable<VirtualHost> hosts,
         int externalPort,
@@ -94,7 +94,7 @@ public record HttpListener(
                 http2Streams,
                 timeouts,
                 trusted,
-                proxyProtocol,
+                proxyProtocol ? ProxyHeaderPolicy.listed(trusted) : ProxyHeaderPolicy.OFF,
                 redirect,
                 hosts,
                 /* externalPort= */ 0,

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The compiled configuration of a layer 4 listener that relays TCP connections.
  *
  * @param target selects the pool of a connection
- * @param proxyProtocolFrom peers that begin with a PROXY header, which names the client
+ * @param proxyProtocol the peers that begin with a PROXY header, which cannot be optional
  * @param head the timeout for reading a PROXY header and a ClientHello, before an endpoint is chosen
  * @param idle the timeout of a connection without traffic in either direction
  * @param maxConnections the limit of concurrent connections across all workers, {@code 1..}; more are closed on accept
@@ -27,7 +27,7 @@ public record TcpListener(
         boolean isIpv4Only,
         @Nullable SocketFile socketFile,
         Target target,
-        CidrSet proxyProtocolFrom,
+        ProxyHeaderPolicy proxyProtocol,
         Duration head,
         Duration idle,
         int maxConnections,
@@ -62,7 +62,7 @@ public record TcpListener(
                 /* isIpv4Only= */ false,
                 /* socketFile= */ null,
                 target,
-                proxyProtocolFrom,
+                ProxyHeaderPolicy.listed(proxyProtocolFrom),
                 head,
                 idle,
                 maxConnections,

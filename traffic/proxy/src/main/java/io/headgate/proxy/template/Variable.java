@@ -7,6 +7,8 @@ public enum Variable {
     CLIENT("client", Content.TOKEN),
     CLIENT_PORT("client-port", Content.TOKEN),
     PEER("peer", Content.TOKEN),
+    PROXY_PROTOCOL_ADDRESS("proxy-protocol-address", Content.TOKEN),
+    PROXY_PROTOCOL_PORT("proxy-protocol-port", Content.TOKEN),
     HOST("host", Content.TOKEN),
     AUTHORITY("authority", Content.TOKEN),
     SCHEME("scheme", Content.TOKEN),

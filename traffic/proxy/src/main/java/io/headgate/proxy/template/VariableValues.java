@@ -14,6 +14,7 @@ import io.headgate.proxy.filter.RequestDetails;
 import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.RequestHeaderLookup;
 import io.headgate.proxy.template.TemplatePart.Reference;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -69,6 +70,14 @@ final class VariableValues {
                         ? Integer.toString(request.peerAddress().getPort())
                         : "";
             case PEER -> new String(request.origin().peerText(), ISO_8859_1);
+            case PROXY_PROTOCOL_ADDRESS -> {
+                InetSocketAddress source = request.origin().proxySource();
+                yield source == null ? "" : AddressText.of(source.getAddress());
+            }
+            case PROXY_PROTOCOL_PORT -> {
+                InetSocketAddress source = request.origin().proxySource();
+                yield source == null ? "" : Integer.toString(source.getPort());
+            }
             case HOST -> text(head.hostStart(), head.hostEnd()).toLowerCase(Locale.ROOT);
             case AUTHORITY -> text(head.authorityStart(), head.authorityEnd());
             case SCHEME -> request.origin().isSecure() ? "https" : "http";

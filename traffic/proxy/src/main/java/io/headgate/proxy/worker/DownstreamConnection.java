@@ -49,6 +49,7 @@ public final class DownstreamConnection implements LoggedConnection {
     public DownstreamConnection(
             HttpWorkerListener listener,
             InetSocketAddress peer,
+            @Nullable InetSocketAddress proxySource,
             InetSocketAddress local,
             @Nullable DownstreamTls tls,
             RequestPath path) {
@@ -59,6 +60,7 @@ public final class DownstreamConnection implements LoggedConnection {
         this.listener = listener;
         this.tls = tls;
         client = listener.listener().origin(peer.getAddress(), /* isSecure= */ tls != null);
+        client.proxySource(proxySource);
     }
 
     /** Returns the origin of the most recently read request, or the peer before the first request. */

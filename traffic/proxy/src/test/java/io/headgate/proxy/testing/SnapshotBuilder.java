@@ -19,6 +19,7 @@ import io.headgate.proxy.message.CidrSet;
 import io.headgate.proxy.message.ForwardingTrust;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.route.HttpListener;
+import io.headgate.proxy.route.ProxyHeaderPolicy;
 import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.proxy.route.Route;
 import io.headgate.proxy.route.RouteAction;
@@ -292,7 +293,7 @@ public final class SnapshotBuilder {
                 /* http2Streams= */ 100,
                 listenerTimeouts,
                 trusted,
-                proxyProtocol,
+                proxyProtocol ? ProxyHeaderPolicy.listed(trusted) : ProxyHeaderPolicy.OFF,
                 redirect,
                 HostTable.of(Map.of("*", host)),
                 /* externalPort= */ 0,
