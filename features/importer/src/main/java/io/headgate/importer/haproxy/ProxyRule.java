@@ -68,7 +68,7 @@ record ProxyRule(
             return rules;
         }
         section.use("monitor-uri")
-                .ifPresent(line -> rules.add(conditional(section, line, "{", "path", line.word(1), "}")));
+                .ifPresent(line -> rules.add(conditional(section, line, "{", "url", line.word(1), "}")));
         rules.addAll(withChallengesFirst(ofSets(section, "http-request")));
         List<HaproxyDirective> stats = section.all("stats");
         if (!stats.isEmpty()) {

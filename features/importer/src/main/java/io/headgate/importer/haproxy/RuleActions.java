@@ -318,7 +318,6 @@ final class RuleActions {
             case "return" -> replies.reply(branch, action, 200);
             case "redirect" -> redirect(rule, branch);
             case "monitor-uri" -> {
-                entry.differs("The path also matches with a query.");
                 List<ProxyRule> steps = new ArrayList<>();
                 for (HaproxyDirective failure : rule.section().all("monitor fail")) {
                     steps.add(ProxyRule.synthetic(

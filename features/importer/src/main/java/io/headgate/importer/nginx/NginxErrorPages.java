@@ -95,9 +95,10 @@ final class NginxErrorPages {
         if (NginxAuthentication.isServicesLocation(request, target) || redirectsClient(page, target)) {
             int redirect = RewriteScript.isRedirect(status) ? status : 302;
             entry.put("internal-redirect", location.redirectTarget(page, redirect))
-                    .put("as", "target");
+                    .put("as", redirect);
         } else {
-            if (status != 0 && (status < 200 || status > 599 || status == 204 || status == NOT_MODIFIED)) {
+            if (status != 0
+                    && (status < 200 || status > 599 || status == 204 || status == 205 || status == NOT_MODIFIED)) {
                 throw new UntranslatableException(page, "Give the page a status from 200 to 599 that has a body.");
             }
             entry.put("internal-redirect", location.target(page, target));

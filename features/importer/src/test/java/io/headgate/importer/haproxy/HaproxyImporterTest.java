@@ -500,7 +500,7 @@ final class HaproxyImporterTest {
             timeout server 90s; timeout tunnel 2d                | per-try-timeout: 90s, tunnel-timeout: none
             retries 2; retry-on conn-failure 503                 | attempts: 2, "on": [connect-failure, 503]
             errorloc 503 /sorry                                  | internal-redirect: { route: error-503 }
-            monitor-uri /alive                                   | path: { exact: /alive } }, respond: { status: 200
+            monitor-uri /alive                                   | path: { exact: /alive }, text: { template: "${query}"
             timeout server 15min                                 | per-try-timeout: 15m
             option originalto                                    | add: { x-original-to: { template: "${local-address}"
             option forwarded by by_port                          | by="${local-address}:${port}"

@@ -246,7 +246,7 @@ final class NginxImporterTest extends NginxImportFixture {
         assertThat(result.isSuccess()).isTrue();
         assertThat(reported(result, Verdict.UNSUPPORTED)).isEmpty();
         assertThat(output(result))
-                .contains("client-headers: [location]", "internal-redirect: { route: login-redirect }, as: target")
+                .contains("client-headers: [location]", "internal-redirect: { route: login-redirect }, as: 302")
                 .contains("respond: { status: 302 }")
                 .contains("path: /api/authz/auth-request host: \"authelia:9091\"", "timeout: 4m")
                 .contains("auth: internal-authelia-authz");
