@@ -37,7 +37,7 @@ final class ProxyTraining {
             int admin = TrainingPorts.next();
             Path file = folder.resolve("front.yaml");
             Files.writeString(file, configuration(clear, tls, tcp, admin, backend.port()));
-            String[] arguments = {"run", file.toString(), "--workers", "1", "--data", folder.toString()};
+            String[] arguments = {"run", file.toString(), "--data", folder.toString()};
             var run = new FutureTask<>(() -> Main.commandLine(arguments).execute(arguments));
             Thread.ofPlatform().name("train-run").start(run);
             awaitAnswer(run, clear, "/\n");
