@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 /** Translates the {@code error_page} directives that apply to one route. Used once. */
 final class NginxErrorPages {
     private static final int NOT_MODIFIED = 304;
+    private static final int LIMITED = 429;
 
     /** A page that depends on its status takes an entry, and often a route, for each. */
     private static final int MAX_SEPARATE_PAGES = 16;
@@ -51,7 +52,32 @@ final class NginxErrorPages {
             // Headgate's 404 for a missing script stands for that of the endpoint.
             taken.add(404);
         }
+        if (route.has("limits")) {
+            NginxLimits.rejectionStatus(route, request).ifPresent(this::addForLimits);
+        }
         scope.all("error_page").forEach(page -> ResponseFilters.attempt(() -> add(page)));
+    }
+
+    /** Gives the 429 of Headgate's limits the status and the page of nginx's. */
+    private void addForLimits(int status) {
+        scope.all("error_page").stream()
+                .filter(page -> page.args().size() > 1 && page.args().contains(String.valueOf(status)))
+                .findFirst()
+                .ifPresent(page -> ResponseFilters.attempt(() -> {
+                    String as = page.arg(page.args().size() - 2);
+                    if (!as.startsWith("=")) {
+                        request.variables.put("status", ValueTemplate.literal(String.valueOf(status)));
+                    }
+                    try {
+                        OutputMap entry = OutputMap.of("status", LIMITED).put("as", status);
+                        route.add("error-pages", withTarget(page, page.lastArg(), as, entry));
+                    } finally {
+                        request.variables.remove("status");
+                    }
+                }));
+        if (!route.has("error-pages")) {
+            route.add("error-pages", OutputMap.of("status", LIMITED).put("as", status));
+        }
     }
 
     private void add(NginxDirective page) {
@@ -90,6 +116,30 @@ final class NginxErrorPages {
     }
 
     private void add(NginxDirective page, String target, String as, OutputMap entry) {
+        withTarget(page, target, as, entry);
+        if ("target".equals(entry.get("as")) && !target.startsWith("/") && streamsRequests() && mayFailInPool(entry)) {
+            page.entry().differs("A request whose body is not buffered keeps the pool's error.");
+        }
+        route.add("error-pages", intercepts ? entry.put("from-endpoints", true) : entry);
+    }
+
+    private boolean streamsRequests() {
+        return route.has("pool")
+                && LocationTranslator.pass(request.location())
+                        .map(ProxyPass::module)
+                        .filter(module -> module.equals("grpc")
+                                || scope.value(module + "_request_buffering", "on")
+                                        .equals("off"))
+                        .isPresent();
+    }
+
+    private boolean mayFailInPool(OutputMap entry) {
+        return intercepts
+                || (entry.get("status") instanceof List<?> statuses
+                        && (statuses.contains(502L) || statuses.contains(504L)));
+    }
+
+    private OutputMap withTarget(NginxDirective page, String target, String as, OutputMap entry) {
         int status = as.matches("=.+") ? NginxValues.number(page, as.substring(1)) : 0;
         var location = new LocationTranslator(request);
         if (NginxAuthentication.isServicesLocation(request, target) || redirectsClient(page, target)) {
@@ -113,7 +163,7 @@ final class NginxErrorPages {
                 entry.put("as", status == 0 ? "target" : (Object) status);
             }
         }
-        route.add("error-pages", intercepts ? entry.put("from-endpoints", true) : entry);
+        return entry;
     }
 
     /** nginx sends the client to any target that starts with neither a slash nor an at sign. */

@@ -83,7 +83,7 @@ final class NginxLimits {
                     use.use();
                     return;
                 }
-                addRejection(limit, use, scope);
+                addRejection(limit, use, route, request);
                 use.use();
                 Map<OutputMap, String> limits = names.computeIfAbsent(counters(zone, request), _ -> new HashMap<>());
                 if (!limits.isEmpty() && !limits.containsKey(limit)) {
@@ -222,13 +222,31 @@ final class NginxLimits {
         }
     }
 
-    private static void addRejection(OutputMap limit, NginxDirective use, NginxScope scope) {
+    /** Returns the status with which all limits of a route reject, if an error page can send it in place of 429. */
+    static Optional<Integer> rejectionStatus(OutputMap route, SymbolicRequest request) {
+        NginxScope scope = request.scope;
+        List<String> statuses = Stream.of("limit_req", "limit_conn")
+                .filter(kind -> !scope.all(kind).isEmpty() && !scope.isOn(kind + "_dry_run"))
+                .map(kind -> scope.value(kind + "_status", "503"))
+                .distinct()
+                .toList();
+        boolean takesPages = !request.isErrorPage
+                && !route.has("respond")
+                && request.location().own("grpc_pass").isEmpty();
+        return takesPages && statuses.size() == 1 && statuses.getFirst().matches("(?!429|444|49[4-9])[45][0-9]{2}")
+                ? Optional.of(Integer.parseInt(statuses.getFirst()))
+                : Optional.empty();
+    }
+
+    private static void addRejection(OutputMap limit, NginxDirective use, OutputMap route, SymbolicRequest request) {
+        NginxScope scope = request.scope;
         if (scope.isOn(use.name() + "_dry_run")) {
             limit.put("shadow", true);
         }
         String wanted = scope.value(use.name() + "_status", "503");
         String status = limit.has("key") ? "429" : "503";
-        if (!wanted.equals(status)) {
+        boolean isReplaced = limit.has("key") && rejectionStatus(route, request).isPresent();
+        if (!wanted.equals(status) && !isReplaced) {
             use.entry().differs("Headgate rejects requests with " + status + ", not " + wanted + ".");
         }
     }

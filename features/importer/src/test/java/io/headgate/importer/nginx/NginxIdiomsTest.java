@@ -153,6 +153,30 @@ final class NginxIdiomsTest extends NginxImportFixture {
         assertThat(reported(source.formatted("*.test"), Verdict.UNSUPPORTED)).hasSize(2);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            root /srv;                                 | error-pages: [status: 429 as: 503]
+            limit_req_status 403;                      | error-pages: [status: 429 as: 403]
+            error_page 503 /$status.html;              | status: 429 as: 503 internal-redirect: path: /503.html
+            error_page 429 /a; error_page 503 =200 /b; | status: 429 as: 200 internal-redirect: path: /b
+            """)
+    void aLimitRejectsWithTheStatusAndThePageOfNginx(String directives, String expected) throws IOException {
+        String source = """
+                limit_req_zone $binary_remote_addr zone=z:1m rate=1r/s;
+                server { location / { limit_req zone=z; %s %s } }""".formatted(directives, PASS);
+
+        assertThat(completeOutput(source)).contains(expected);
+        assertThat(reported(source, Verdict.DIFFERS)).doesNotContain("limit_req zone=z");
+    }
+
+    @Test
+    void aFallbackForUnbufferedBodiesIsReported() throws IOException {
+        String source = "location / { proxy_request_buffering %s; error_page 502 = @b; %2$s } location @b { %2$s }";
+
+        assertThat(reported(source.formatted("off", PASS), Verdict.DIFFERS)).contains("error_page 502 = @b");
+        assertThat(reported(source.formatted("on", PASS), Verdict.DIFFERS)).doesNotContain("error_page 502 = @b");
+    }
+
     @Test
     void aRedirectOfPlainHttpToTheRequestedPortIsReported() throws IOException {
         String source = "server { listen 8443 ssl; error_page 497 https://%s$request_uri; return 204; }";
