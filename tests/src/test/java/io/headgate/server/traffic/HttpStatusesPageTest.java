@@ -89,6 +89,7 @@ class HttpStatusesPageTest {
             "503 ingress-blocked",
             "503 invalid-backend",
             "503 invalid-route",
+            "503 no-endpoint",
             "503 no-writer",
             "503 not-applied",
             "503 storage-unavailable",
