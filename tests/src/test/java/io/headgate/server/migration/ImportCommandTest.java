@@ -47,7 +47,7 @@ final class ImportCommandTest {
         "sendfile on, 'complete. Only', 0",
         "merge_slashes off, 'complete, with differences. Review 1 directive.', 1",
         "limit_rate 1k, incomplete. 1 directive was, 1",
-        "secure_link $arg_s, blocked. 1 restriction was, 1"
+        "rewrite_by_lua_file a.lua, blocked. 1 restriction was, 1"
     })
     void theReportBeginsWithAVerdictAndStrictFailsOnAnyDifference(String directive, String verdict, int exitCode)
             throws IOException {
