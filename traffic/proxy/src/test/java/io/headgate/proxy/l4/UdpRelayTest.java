@@ -101,10 +101,15 @@ class UdpRelayTest {
     @Test
     void underAFloodTheOneLongestSilentMakesRoom() throws Exception {
         proxy.proxy().swap(Layer4Snapshot.to(a.address()).maxConnections(3).udp());
-        for (int i = 0; i < 10; i++) {
-            try (DatagramSocket client = client()) {
-                assertThat(UdpEcho.ask(client, "1")).isEqualTo("a1");
+        // They stay open, because a new socket with the port of a closed one would continue its session.
+        List<DatagramSocket> clients = new ArrayList<>();
+        try {
+            for (int i = 0; i < 10; i++) {
+                clients.add(client());
+                assertThat(UdpEcho.ask(clients.getLast(), "1")).isEqualTo("a1");
             }
+        } finally {
+            clients.forEach(DatagramSocket::close);
         }
         assertThat(proxy.listenerStats().open()).isEqualTo(3);
         assertThat(proxy.listenerStats().disconnects()).containsEntry(DisconnectReason.EVICTED, 7L);
