@@ -297,7 +297,8 @@ final class FileTransfer implements ResponseSource {
         /** Netty calls this before every {@code sendfile}, and closes the connection if it throws. */
         @Override
         public void open() throws IOException {
-            if (pageCache.isKnownToBeRewritten()) {
+            // Before the end of the part, a later step checks again.
+            if (pageCache.isKnownToBeRewritten(/* ifUndecided= */ position == partEnd)) {
                 changed = true;
                 counters.add(FileCounter.FAILED, 1);
                 throw new FileChangedException();

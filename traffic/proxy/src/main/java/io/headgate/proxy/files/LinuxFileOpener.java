@@ -153,7 +153,8 @@ final class LinuxFileOpener implements FileOpener {
 
         @Override
         public boolean isRewritten() {
-            return isRewritten(FileSyscalls.stat(fd, FileSyscalls.AT_STATX_SYNC_AS_STAT));
+            FileSyscalls.Attributes now = FileSyscalls.stat(fd, FileSyscalls.AT_STATX_SYNC_AS_STAT);
+            return now == null || rewrites.isRewritten(now.version());
         }
 
         @Override
@@ -163,12 +164,9 @@ final class LinuxFileOpener implements FileOpener {
         }
 
         @Override
-        public boolean isKnownToBeRewritten() {
-            return isRewritten(FileSyscalls.stat(fd, FileSyscalls.AT_STATX_DONT_SYNC));
-        }
-
-        private boolean isRewritten(FileSyscalls.@Nullable Attributes now) {
-            return now == null || rewrites.isRewritten(now.version());
+        public boolean isKnownToBeRewritten(boolean ifUndecided) {
+            FileSyscalls.Attributes now = FileSyscalls.stat(fd, FileSyscalls.AT_STATX_DONT_SYNC);
+            return now == null || rewrites.isRewritten(now.version(), ifUndecided);
         }
 
         @Override
@@ -188,7 +186,7 @@ final class LinuxFileOpener implements FileOpener {
                     done += step;
                 } while (step > 0 && done < count);
             }
-            if (!rewrites.hasSameEnds()) {
+            if (!rewrites.hasSameEnds() || (isKnownToHaveChanged() && isRewritten())) {
                 throw new FileChangedException();
             }
             return file;

@@ -34,8 +34,10 @@ interface OpenFile extends AutoCloseable {
         /**
          * Like {@link OpenFile#isRewritten}, from the attributes in memory. Like {@code sendfile}, it reads only bytes
          * that {@link #readAhead} has brought into memory.
+         *
+         * @param ifUndecided the result if only the time has changed, as it also has at the start of an append
          */
-        boolean isKnownToBeRewritten();
+        boolean isKnownToBeRewritten(boolean ifUndecided);
 
         /** Brings a range into memory, and returns a channel for {@code sendfile} that stays owned by the file. */
         FileChannel readAhead(long position, long count) throws IOException;

@@ -6,6 +6,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Distinguishes a file that was appended to from one that was rewritten or truncated. Thread-safe.
@@ -13,10 +14,18 @@ import java.util.Arrays;
  * <p>The attributes cannot do that for a file that has grown, because copying a longer file over it looks the same. So
  * the detector keeps the first and the last bytes of the version that was opened, and compares those. It misses a
  * writer that extends the file, changes its middle and leaves both ends alone.
+ *
+ * <p>The kernel sets a file's time before an append and its size afterwards. In between, the append looks like a write
+ * in place.
  */
 final class RewriteDetector {
     /** The bytes that are kept of each end: several lines of a log, or the header and the index of an archive. */
     private static final int END_BYTES = 1 << 10;
+
+    /** The wait for an append to finish is 100 ms, which allows for a writer that has lost its processor. */
+    private static final int GROWTH_POLLS = 50;
+
+    private static final long POLL_NANOS = 2_000_000;
 
     /** Reads the file like {@link OpenFile#read}. */
     interface PositionalReader {
@@ -27,6 +36,9 @@ final class RewriteDetector {
     private final PositionalReader file;
     private final byte[] ends;
 
+    /** Whether a wait for an append was in vain. The file's other downloads then need not wait. */
+    private volatile boolean wasWrittenInPlace;
+
     /** Reads the ends of a file that has just been opened. Blocks. */
     RewriteDetector(FileVersion opened, PositionalReader file) throws IOException {
         this.opened = opened;
@@ -34,9 +46,47 @@ final class RewriteDetector {
         ends = readEnds();
     }
 
-    /** Returns whether the opened version is lost, given the file's present one. Reads only if the file has grown. */
+    /** Returns whether the opened version is lost, given the file's present one. Waits for an append in progress. */
     boolean isRewritten(FileVersion now) {
-        return !now.equals(opened) && (now.size() <= opened.size() || !hasSameEnds());
+        if (!mayBeAppending(now)) {
+            return isRewritten(now, /* ifUndecided= */ true);
+        }
+        if (!wasWrittenInPlace && grows()) {
+            return !hasSameEnds();
+        }
+        wasWrittenInPlace = true;
+        return true;
+    }
+
+    /**
+     * Like {@link #isRewritten(FileVersion)}, without waiting. Reads only if the file has grown.
+     *
+     * @param ifUndecided the result if only the file's time has changed
+     */
+    boolean isRewritten(FileVersion now, boolean ifUndecided) {
+        if (mayBeAppending(now)) {
+            return ifUndecided || wasWrittenInPlace;
+        }
+        return !now.equals(opened) && (now.size() < opened.size() || !hasSameEnds());
+    }
+
+    private boolean mayBeAppending(FileVersion now) {
+        return now.size() == opened.size() && !now.equals(opened);
+    }
+
+    private boolean grows() {
+        try (Arena arena = Arena.ofConfined()) {
+            ByteBuffer next = arena.allocate(1).asByteBuffer();
+            for (int i = 0; i < GROWTH_POLLS; i++) {
+                if (file.read(next, opened.size()) > 0) {
+                    return true;
+                }
+                LockSupport.parkNanos(POLL_NANOS);
+            }
+            return false;
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     /** Returns false also if they cannot be read. */

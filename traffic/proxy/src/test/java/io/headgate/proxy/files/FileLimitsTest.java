@@ -222,7 +222,7 @@ final class FileLimitsTest {
         }
 
         @Override
-        public boolean isKnownToBeRewritten() {
+        public boolean isKnownToBeRewritten(boolean ifUndecided) {
             return false;
         }
 

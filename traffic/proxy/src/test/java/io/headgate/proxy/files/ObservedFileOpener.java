@@ -177,8 +177,8 @@ final class ObservedFileOpener implements FileOpener {
         }
 
         @Override
-        public boolean isKnownToBeRewritten() {
-            return pageCache.isKnownToBeRewritten();
+        public boolean isKnownToBeRewritten(boolean ifUndecided) {
+            return pageCache.isKnownToBeRewritten(ifUndecided);
         }
 
         @Override
