@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The limits that the counters of stick tables become. HAProxy has one counter for all frontends that track a table.
- * Where their rules differ in the key or the threshold, the limit with the highest threshold therefore applies to all
+ * If their rules differ in the key or the threshold, the limit with the highest threshold therefore applies to all
  * of them, with a map that selects each listener's key. A lower threshold stays as a second limit. Used for one import.
  */
 final class TableLimits {
