@@ -39,7 +39,14 @@ admin:
       clock-skew: 30s
       session-lifetime: 8h
       roles: { read: { groups: [staff] }, operate: { groups: [on-call] }, admin: { groups: [platform] } }
-sql: { bind: "127.0.0.1:5433", cert: shop.pem, key: shop.key, client-ca: shop.pem, connections: 100 }
+sql:
+  bind: "127.0.0.1:5433"
+  cert: shop.pem
+  key: shop.key
+  client-ca: shop.pem
+  connections: 100
+  default-isolation: read-committed
+  read-committed: statement-snapshots
 access-log:
   - { path: "-" }
   - syslog: { address: "127.0.0.1:514", facility: local3, severity: notice, tag: shop, hostname: false }

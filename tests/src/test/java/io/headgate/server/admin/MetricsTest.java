@@ -194,7 +194,19 @@ final class MetricsTest {
                 status.put(AccessLogRow.RELATION, new AccessLogRow(0));
                 status.putAll(AccessLogDestinationRow.RELATION, List.of(new AccessLogDestinationRow("-", 1, 0, null)));
                 status.put(ConsoleRow.RELATION, new ConsoleRow(1, 2));
-                status.put(SqlRow.RELATION, new SqlRow("127.0.0.1:5432", /* isTls= */ false, 1, 2, 0, 3, 1, 4));
+                status.put(
+                        SqlRow.RELATION,
+                        new SqlRow(
+                                "127.0.0.1:5432",
+                                /* isTls= */ false,
+                                1,
+                                2,
+                                0,
+                                3,
+                                1,
+                                4,
+                                "serializable",
+                                "statement-snapshots"));
             }
         });
         node.apply(TWO_POOLS.replace("hosts:\n", "hosts:\n" + MANAGED_HOST), RunningNode.ANY_PORT);

@@ -125,7 +125,9 @@ public final class SqlListener implements NodeComponent {
                 figures.refused(),
                 figures.rows(),
                 loaded == null ? 0 : loaded.engine.sessions().runningStatements(),
-                loaded == null ? 0 : loaded.engine.reservedBytes());
+                loaded == null ? 0 : loaded.engine.reservedBytes(),
+                now.config.defaultIsolation().word(),
+                now.config.readCommitted().word());
     }
 
     /** Binds the configured address without answering there. The previous address stays open until the commit. */

@@ -17,7 +17,9 @@ public record SqlRow(
         long refused,
         long rows,
         long running,
-        long memoryBytes) {
+        long memoryBytes,
+        String defaultIsolation,
+        String readCommitted) {
     public static final Relation<SqlRow> RELATION = Relation.<SqlRow>of("sql")
             .with(
                     text("bind", "Address that PostgreSQL clients connect to.", SqlRow::bind),
@@ -43,5 +45,13 @@ public record SqlRow(
                             "memoryBytes",
                             "Heap reserved by SQL statements and cursors.",
                             SqlRow::memoryBytes,
-                            gauge("headgate_sql_memory_bytes")));
+                            gauge("headgate_sql_memory_bytes")),
+                    text(
+                            "defaultIsolation",
+                            "Isolation level of SQL transactions that request none.",
+                            SqlRow::defaultIsolation),
+                    text(
+                            "readCommitted",
+                            "Meaning of READ COMMITTED: statement-snapshots or repeatable-read.",
+                            SqlRow::readCommitted));
 }

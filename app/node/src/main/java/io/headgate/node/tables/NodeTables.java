@@ -4,13 +4,14 @@ import io.headgate.base.HostName;
 import io.headgate.component.NodeComponent;
 import io.headgate.component.NodeContext;
 import io.headgate.component.config.NodeFile;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.SqlConfig;
 import io.headgate.configuration.objects.ConfigFiles;
 import io.headgate.configuration.objects.ConfigObjects;
 import io.headgate.configuration.read.BoundAddresses;
 import io.headgate.etcd.EtcdClientTls;
 import io.headgate.fleet.SharedConfigSource;
 import io.headgate.fleet.membership.NodeRegistry;
-import io.headgate.fleet.membership.NodeReport;
 import io.headgate.member.StoreStatusRow;
 import io.headgate.node.api.NodeAdmin;
 import io.headgate.node.status.NodeStatus;
@@ -18,8 +19,10 @@ import io.headgate.pgwire.CancelKey;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.pki.JdkClientTls;
 import io.headgate.pki.TrustedCas;
+import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.session.SqlEngine;
+import io.headgate.sql.session.SqlOptions;
 import io.headgate.sql.spi.SqlEnvironment;
 import io.headgate.sql.spi.SystemTable;
 import io.headgate.store.Keyspace;
@@ -98,6 +101,9 @@ public final class NodeTables implements NodeComponent {
     /** Null until first use. */
     private @Nullable SqlEngine engine;
 
+    /** Null if the active configuration has no such section. */
+    private @Nullable SqlConfig sqlConfig;
+
     /**
      * Starts counting requests and recording the history of metrics.
      *
@@ -126,22 +132,41 @@ public final class NodeTables implements NodeComponent {
     public synchronized SqlEngine engine() {
         SqlEngine made = engine;
         if (made == null) {
-
             made = new SqlEngine(
                     store,
                     this::all,
                     SqlEnvironment.real(new EventLoopLoad(), event -> events.publish(NodeEvent.Kind.SQL, event)),
-                    this::mayWriteNewestSqlFormat);
+                    this::mayWriteSqlFormat);
+            made.configure(options(sqlConfig));
             engine = made;
         }
         return made;
     }
 
+    @Override
+    public Change prepare(Configuration next, ProxySnapshot snapshot) {
+        return () -> configure(next.sql());
+    }
+
+    private synchronized void configure(@Nullable SqlConfig next) {
+        sqlConfig = next;
+        if (engine != null) {
+            engine.configure(options(next));
+        }
+    }
+
+    private static SqlOptions options(@Nullable SqlConfig config) {
+        return config == null
+                ? SqlOptions.DEFAULT
+                : new SqlOptions(
+                        config.defaultIsolation().word().replace('-', ' '),
+                        config.readCommitted() == SqlConfig.ReadCommitted.REPEATABLE_READ);
+    }
+
     /** An operator who holds the store's format wants to be able to downgrade, so the hold covers SQL tables too. */
-    private boolean mayWriteNewestSqlFormat() {
+    private boolean mayWriteSqlFormat(int format) {
         return store == null
-                || (store.get(Keyspace.FORMAT_HOLD).isEmpty()
-                        && NodeRegistry.allReadSqlFormat(store, NodeReport.SQL_FORMAT));
+                || (store.get(Keyspace.FORMAT_HOLD).isEmpty() && NodeRegistry.allReadSqlFormat(store, format));
     }
 
     /** All there are, those of the other nodes included. */

@@ -3,6 +3,8 @@ package io.headgate.configuration.read;
 import io.headgate.configuration.model.AdminConfig;
 import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.model.SqlConfig;
+import io.headgate.configuration.model.SqlConfig.Isolation;
+import io.headgate.configuration.model.SqlConfig.ReadCommitted;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.YamlSection;
 import io.headgate.configuration.yaml.YamlValue;
@@ -35,6 +37,9 @@ public final class SqlConfigReader {
         ListenerConfig.Certificate certificate = cert == null ? null : files.certificate(section.at(), cert, key);
         Path authority = cert == null ? null : section.read("client-ca", files::authorities);
         int connections = section.integer("connections", SqlConfig.DEFAULT_CONNECTIONS, SqlConfig.CONNECTIONS);
+        Isolation isolation = section.word("default-isolation", Isolation.SERIALIZABLE, Isolation.values());
+        ReadCommitted readCommitted =
+                section.word("read-committed", ReadCommitted.STATEMENT_SNAPSHOTS, ReadCommitted.values());
         boolean isRead = (cert == null || certificate != null)
                 && (cert == null || section.has("client-ca") == (authority != null));
         if (bind == null || !isRead) {
@@ -45,6 +50,6 @@ public final class SqlConfigReader {
         if (!bind.getAddress().isLoopbackAddress() && (certificate == null || !knowsClients)) {
             return section.read("bind", value -> value.error(Kind.VALUE, value.shown() + UNPROTECTED));
         }
-        return new SqlConfig(section.at(), bind, certificate, authority, connections);
+        return new SqlConfig(section.at(), bind, certificate, authority, connections, isolation, readCommitted);
     }
 }

@@ -62,7 +62,7 @@ public record NodeReport(
         @Nullable NodeTraffic traffic)
         implements FleetSecrets.Holder {
     /** The newest format of SQL tables that this release reads. */
-    public static final int SQL_FORMAT = 2;
+    public static final int SQL_FORMAT = 3;
 
     private static final Bytes ROOT = Bytes.of("/headgate/node/");
 

@@ -27,8 +27,9 @@ final class ClientSession implements SqlSession {
 
     private boolean isClosed;
 
-    ClientSession(NodeResources node, SqlUser user, SessionClient client) {
+    ClientSession(NodeResources node, SqlOptions options, SqlUser user, SessionClient client) {
         context = new SessionContext(node, user, client);
+        options.applyTo(context.settings());
         transactions = context.transactions();
         runner = new StatementRunner(context);
         commands = new CommandFactory(runner);

@@ -61,7 +61,7 @@ final class SettingFunctions {
                 /* extra_desc */ null,
                 definition.handling() == SettingDefinition.Handling.CONSTANT ? "internal" : "user",
                 definition.type(),
-                !value.equals(reset) ? "session" : value.equals(setting.initial()) ? "default" : "client",
+                source(settings, setting),
                 emptyToNull(definition.minimum()),
                 emptyToNull(definition.maximum()),
                 definition.choices().isEmpty() ? null : ArrayValue.of(definition.choices()),
@@ -70,6 +70,17 @@ final class SettingFunctions {
                 /* sourcefile */ null,
                 /* sourceline */ null,
                 /* pending_restart */ false);
+    }
+
+    private static <T> String source(SessionSettings settings, SessionSetting<T> setting) {
+        T value = settings.get(setting);
+        if (!value.equals(settings.resetValue(setting))) {
+            return "session";
+        }
+        if (!value.equals(settings.configuredValue(setting))) {
+            return "client";
+        }
+        return value.equals(setting.initial()) ? "default" : "configuration file";
     }
 
     private static @Nullable String emptyToNull(String text) {

@@ -11,7 +11,7 @@ import io.headgate.sql.value.datetime.JavaTime;
 import io.headgate.store.Store;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,9 +21,12 @@ public final class SqlEngine implements AutoCloseable {
 
     private final AtomicInteger lastProcessId = new AtomicInteger();
 
+    /** Written by the configuring thread, read by each thread that opens a session. */
+    private volatile SqlOptions options = SqlOptions.DEFAULT;
+
     /** Creates an engine in the real environment, for a fleet without older nodes. */
     public SqlEngine(@Nullable Store store, Supplier<List<SystemTable>> tables) {
-        this(store, tables, SqlEnvironment.REAL, () -> true);
+        this(store, tables, SqlEnvironment.REAL, _ -> true);
     }
 
     /**
@@ -31,16 +34,16 @@ public final class SqlEngine implements AutoCloseable {
      *
      * @param store holds the user's tables; null if there is none. The engine does not close it.
      * @param tables the system tables, requested once, for the first session
-     * @param isFleetUpgraded whether all nodes that share the store can read the newest formats
+     * @param mayWriteFormat whether all nodes that share the store can read a format of SQL tables
      */
     public SqlEngine(
             @Nullable Store store,
             Supplier<List<SystemTable>> tables,
             SqlEnvironment environment,
-            BooleanSupplier isFleetUpgraded) {
+            IntPredicate mayWriteFormat) {
         resources = new NodeResources(
                 store,
-                new SqlStorage(store, environment, isFleetUpgraded),
+                new SqlStorage(store, environment, mayWriteFormat),
                 new VirtualTables(tables),
                 new SessionRegistry(),
                 LockDirectory.factory(store),
@@ -48,6 +51,11 @@ public final class SqlEngine implements AutoCloseable {
                 new QueryMemoryPool(environment.heapBytes()),
                 environment,
                 JavaTime.timestampOfEpochMillis(environment.wallMillis()));
+    }
+
+    /** Sets the options of the sessions that are opened from now on. */
+    public void configure(SqlOptions next) {
+        options = next;
     }
 
     /** Opens a session that discards notices. The caller must close it. */
@@ -58,7 +66,7 @@ public final class SqlEngine implements AutoCloseable {
     /** Opens a session, which the caller must close. */
     public SqlSession open(SqlUser user, SessionClient client) {
         resources.storage().startJobs();
-        return new ClientSession(resources, user, client);
+        return new ClientSession(resources, options, user, client);
     }
 
     public SessionRegistry sessions() {

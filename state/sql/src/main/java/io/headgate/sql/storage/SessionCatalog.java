@@ -136,7 +136,7 @@ final class SessionCatalog {
 
     int formatToWrite() {
         if (formatToWrite == 0) {
-            formatToWrite = version.format() == 1 && !storage.mayWriteFormat2() ? 1 : CatalogCodec.FORMAT;
+            formatToWrite = version.format() == 1 && !storage.mayWriteFormat(2) ? 1 : CatalogCodec.FORMAT;
         }
         return formatToWrite;
     }

@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The storage state that the sessions of a node share. Thread-safe. */
@@ -28,7 +28,7 @@ public final class SqlStorage implements AutoCloseable {
 
     private final @Nullable Services services;
     private final SqlEnvironment environment;
-    private final BooleanSupplier mayWriteFormat2;
+    private final IntPredicate mayWriteFormat;
     private final TemporarySpace temporarySpace;
     private final AtomicBoolean isStarted = new AtomicBoolean();
     private final AtomicReference<CatalogVersion> newestCatalog = new AtomicReference<>(CatalogVersion.ABSENT);
@@ -52,11 +52,11 @@ public final class SqlStorage implements AutoCloseable {
     /**
      * Creates the storage of a node, without reading the store.
      *
-     * @param mayWriteFormat2 whether all nodes can read catalog format 2; asked by DDL while the catalog is in format 1
+     * @param mayWriteFormat whether all nodes can read a format of SQL tables
      */
-    public SqlStorage(@Nullable Store store, SqlEnvironment environment, BooleanSupplier mayWriteFormat2) {
+    public SqlStorage(@Nullable Store store, SqlEnvironment environment, IntPredicate mayWriteFormat) {
         this.environment = environment;
-        this.mayWriteFormat2 = mayWriteFormat2;
+        this.mayWriteFormat = mayWriteFormat;
         temporarySpace = new TemporarySpace(Runtime.getRuntime().maxMemory() / SqlLimits.HEAP_PER_TEMPORARY_BYTE);
         if (store == null) {
             services = null;
@@ -93,8 +93,9 @@ public final class SqlStorage implements AutoCloseable {
         return environment;
     }
 
-    boolean mayWriteFormat2() {
-        return mayWriteFormat2.getAsBoolean();
+    /** Returns whether all nodes can read a format, and none is held. This reads the store. */
+    boolean mayWriteFormat(int format) {
+        return mayWriteFormat.test(format);
     }
 
     /** Begins a transaction after all acknowledged commits, and fails at once if that has just timed out. */

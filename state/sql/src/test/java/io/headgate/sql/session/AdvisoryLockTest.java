@@ -27,7 +27,7 @@ class AdvisoryLockTest {
     /** Completes when a session of the second node first waits. */
     private final CompletableFuture<Boolean> waiting = new CompletableFuture<>();
 
-    private final SqlEngine secondNode = new SqlEngine(database.store(), List::of, new Observed(), () -> true);
+    private final SqlEngine secondNode = new SqlEngine(database.store(), List::of, new Observed(), _ -> true);
     private final TestDatabase.Client one = database.client();
     private final TestDatabase.Client other = database.client(secondNode, USER);
 

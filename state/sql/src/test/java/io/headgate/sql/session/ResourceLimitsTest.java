@@ -39,7 +39,7 @@ final class ResourceLimitsTest {
     private static final int FAR_TOO_DEEP = 2 * Math.max(SqlLimits.MAX_TREE_HEIGHT, SqlLimits.MAX_JSON_DEPTH);
 
     private final TestDatabase database = new TestDatabase();
-    private final SqlEngine engine = new SqlEngine(database.store(), List::of, new SmallHeap(), () -> true);
+    private final SqlEngine engine = new SqlEngine(database.store(), List::of, new SmallHeap(), _ -> true);
 
     /** The real environment, but with a heap that statements fill quickly. */
     private static final class SmallHeap extends ForwardingEnvironment {

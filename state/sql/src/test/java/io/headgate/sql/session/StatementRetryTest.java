@@ -19,7 +19,7 @@ class StatementRetryTest {
     private final TestDatabase database = new TestDatabase();
     private final TestDatabase.Client other = database.client();
     private final AtomicLong skippedNanos = new AtomicLong();
-    private final SqlEngine engine = new SqlEngine(database.store(), List::of, new SkippingClock(), () -> true);
+    private final SqlEngine engine = new SqlEngine(database.store(), List::of, new SkippingClock(), _ -> true);
     private final TestDatabase.Client client = new TestDatabase.Client(engine.open(
             new SqlUser("test", /* mayWrite= */ true, /* mayReadAll= */ true),
             new SessionClient(1, /* address= */ null, _ -> interfere(), () -> {})));

@@ -27,7 +27,7 @@ final class TestNode implements SqlEnvironment {
 
     TestNode(TestDatabase database, BooleanSupplier isFleetUpgraded) {
         this.database = database;
-        engine = new SqlEngine(database.store(), List::of, this, isFleetUpgraded);
+        engine = new SqlEngine(database.store(), List::of, this, _ -> isFleetUpgraded.getAsBoolean());
     }
 
     TestNode(TestDatabase database) {

@@ -75,7 +75,7 @@ final class SqlConnection {
                         new StrandStore(strand, environment, store::ask),
                         List::of,
                         new Surroundings(strand, environment),
-                        () -> true),
+                        _ -> true),
                 strand));
         return connection;
     }

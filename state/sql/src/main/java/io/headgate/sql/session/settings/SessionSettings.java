@@ -41,7 +41,10 @@ public final class SessionSettings {
         }
     }
 
-    /** The values of the startup message, which {@code RESET} returns to. */
+    /** The values of the node's configuration that differ from the built-in defaults. */
+    private final IdentityHashMap<SessionSetting<?>, Object> configured = new IdentityHashMap<>(0);
+
+    /** The values of the configuration and the startup message, which {@code RESET} returns to. */
     private IdentityHashMap<SessionSetting<?>, Object> startup = new IdentityHashMap<>(0);
 
     private State state = new State(startup, startup);
@@ -67,6 +70,21 @@ public final class SessionSettings {
     @SuppressWarnings("unchecked") // Only set() stores values.
     public <T> T resetValue(SessionSetting<T> setting) {
         return (T) startup.getOrDefault(setting, setting.initial());
+    }
+
+    /** Returns the value that the session had before its startup message. */
+    @SuppressWarnings("unchecked") // Only configure() stores values.
+    public <T> T configuredValue(SessionSetting<T> setting) {
+        return (T) configured.getOrDefault(setting, setting.initial());
+    }
+
+    /** Replaces a built-in default, before the startup message is applied. */
+    public <T> void configure(SessionSetting<T> setting, T value) {
+        if (!value.equals(setting.initial())) {
+            configured.put(setting, value);
+            set(setting, value, /* isLocal= */ false);
+            keepAsStartupValues();
+        }
     }
 
     /** Sets a value without any checks. A local one lasts until the transaction ends. */

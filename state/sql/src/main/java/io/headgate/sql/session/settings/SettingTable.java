@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The run-time parameters that every session has. The constants are those that the session itself interprets. */
@@ -58,6 +59,10 @@ public final class SettingTable {
     /** The store revision that queries read; 0 for the current one. */
     public static final SessionSetting<Long> REVISION =
             define(PlainSettings.integer("headgate.revision", 0, "", 0, Long.MAX_VALUE), "integer");
+
+    /** Whether {@code READ COMMITTED} runs as {@code REPEATABLE READ}. Only the node's configuration sets it. */
+    public static final SessionSetting<Boolean> READ_COMMITTED_AS_SNAPSHOT = constant(
+            "headgate.read_committed", false, isSnapshot -> isSnapshot ? "repeatable-read" : "statement-snapshots");
 
     public static final SessionSetting<String> CLIENT_ENCODING = define(
             new SessionSetting<>("client_encoding", "UTF8", (text, _) -> encoding(text), name -> name), "string");
@@ -140,6 +145,12 @@ public final class SettingTable {
 
     private static <T> SessionSetting<T> define(SessionSetting<T> setting, String type) {
         add(SettingDefinition.of(setting, Handling.APPLIED, type));
+        return setting;
+    }
+
+    private static <T> SessionSetting<T> constant(String name, T initial, Function<T, String> formatter) {
+        var setting = new SessionSetting<T>(name, initial, (_, current) -> current, formatter);
+        add(SettingDefinition.of(setting, Handling.CONSTANT, "string"));
         return setting;
     }
 

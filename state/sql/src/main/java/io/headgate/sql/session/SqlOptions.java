@@ -1,0 +1,34 @@
+package io.headgate.sql.session;
+
+import io.headgate.sql.session.settings.SessionSettings;
+import io.headgate.sql.session.settings.SettingTable;
+
+/**
+ * The configuration that a session takes from its engine when it starts.
+ *
+ * @param defaultIsolation the value of {@code default_transaction_isolation}, such as {@code read committed}
+ * @param isReadCommittedSnapshot whether {@code READ COMMITTED} runs as {@code REPEATABLE READ}
+ */
+public record SqlOptions(String defaultIsolation, boolean isReadCommittedSnapshot) {
+    public static final SqlOptions DEFAULT =
+            new SqlOptions(SettingTable.DEFAULT_ISOLATION.initial(), SettingTable.READ_COMMITTED_AS_SNAPSHOT.initial());
+
+    public SqlOptions {
+        defaultIsolation = SettingTable.DEFAULT_ISOLATION.parser().apply(defaultIsolation, defaultIsolation);
+    }
+
+    public SqlOptions withDefaultIsolation(String level) {
+        return new SqlOptions(level, isReadCommittedSnapshot);
+    }
+
+    public SqlOptions withReadCommittedSnapshot(boolean isSnapshot) {
+        return new SqlOptions(defaultIsolation, isSnapshot);
+    }
+
+    /** Gives a new session these values, as {@code postgresql.conf} would. */
+    void applyTo(SessionSettings settings) {
+        settings.configure(SettingTable.DEFAULT_ISOLATION, defaultIsolation);
+        settings.configure(SettingTable.ISOLATION, defaultIsolation);
+        settings.configure(SettingTable.READ_COMMITTED_AS_SNAPSHOT, isReadCommittedSnapshot);
+    }
+}
