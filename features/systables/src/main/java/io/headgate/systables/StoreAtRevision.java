@@ -5,6 +5,8 @@ import io.headgate.store.IsolationLevel;
 import io.headgate.store.KeyRange;
 import io.headgate.store.KeyValue;
 import io.headgate.store.LeaseHold;
+import io.headgate.store.LockCall;
+import io.headgate.store.LockReply;
 import io.headgate.store.Store;
 import io.headgate.store.Subscription;
 import io.headgate.store.Transaction;
@@ -29,6 +31,21 @@ record StoreAtRevision(Store store, long revision) implements Store {
     @Override
     public List<KeyValue> rangeAt(long other, KeyRange range, int limit) {
         return store.rangeAt(other, range, limit);
+    }
+
+    @Override
+    public long modRevisionAt(long other, Bytes key) {
+        return store.modRevisionAt(other, key);
+    }
+
+    @Override
+    public Optional<Boolean> isUnchanged(List<KeyRange> ranges, long since, long through) {
+        return store.isUnchanged(ranges, since, through);
+    }
+
+    @Override
+    public LockReply lock(LockCall call) {
+        return store.lock(call);
     }
 
     private static UnsupportedOperationException past() {

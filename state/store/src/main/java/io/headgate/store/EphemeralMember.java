@@ -37,6 +37,9 @@ public final class EphemeralMember implements Member, AutoCloseable {
     /** Guarded by this. */
     private boolean isLeaderless;
 
+    /** Guarded by this. */
+    private LockService locks = new LockService(System::nanoTime);
+
     /** A member with an empty store. */
     public EphemeralMember() {
         this(new Keyspace());
@@ -117,6 +120,23 @@ public final class EphemeralMember implements Member, AutoCloseable {
     }
 
     @Override
+    public CompletableFuture<LockReply> lock(LockCall call) {
+        LockService current;
+        synchronized (this) {
+            if (isClosed || isCutOff) {
+                return isClosed ? stopped() : new CompletableFuture<>();
+            }
+            current = locks;
+        }
+        return current.callAsync(call);
+    }
+
+    @Override
+    public synchronized LockTable.Usage lockUsage() {
+        return locks.usage();
+    }
+
+    @Override
     public List<MemberInfo> members() {
         return List.of(new MemberInfo(ID, "ephemeral", List.of(), List.of(), /* learner= */ false));
     }
@@ -186,12 +206,23 @@ public final class EphemeralMember implements Member, AutoCloseable {
         isLeaderless = true;
     }
 
+    /** Replaces the lock table with an empty one, as a change of leader does. */
+    public void loseLocks() {
+        LockService lost;
+        synchronized (this) {
+            lost = locks;
+            locks = new LockService(System::nanoTime);
+        }
+        lost.drop();
+    }
+
     /** Stops it; what is submitted or asked of the log afterwards is refused. */
     @Override
     public void close() {
         synchronized (this) {
             isClosed = true;
         }
+        loseLocks();
         expiry.interrupt();
     }
 }

@@ -167,6 +167,27 @@ public final class KeyspaceView implements AutoCloseable {
         versions.read(isDescending ? scan.descending() : scan, readable(at), limit, batch);
     }
 
+    /** Implements {@link Store#modRevisionAt}. */
+    long modRevision(Bytes key, long at) {
+        StoredVersion version = versions.find(key, readable(at));
+        return version == null ? 0 : version.revision;
+    }
+
+    /** Implements {@link Store#isUnchanged}, up to this state's revision. Not a stable API. */
+    public boolean isUnchanged(List<KeyRange> ranges, long since, long through) {
+        if (through > summary.revision) {
+            throw new RefusedException(new Refusal.FutureRevision(through, summary.revision));
+        }
+        for (KeyRange range : ranges) {
+            if (!range.isEmpty()
+                    && (since < summary.compactedRevision
+                            || versions.changedAfter(range, since).next() != null)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     private VersionReader.Visitor collector(List<KeyValue> found, long limit) {
         return (key, version) -> {
             found.add(versions.load(key, version));

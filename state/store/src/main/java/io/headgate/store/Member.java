@@ -49,6 +49,16 @@ public interface Member {
     /** Seconds that a lease has left, as the leader counts them; -1 if there is no such lease. */
     CompletableFuture<Long> timeToLive(long lease);
 
+    /** Implements {@link Store#lock}. The future may complete on another caller's thread. Not a stable API. */
+    default CompletableFuture<LockReply> lock(LockCall call) {
+        return CompletableFuture.completedFuture(new LockReply.Unsupported());
+    }
+
+    /** Returns the size of this member's lock table, which is empty unless it leads. Not a stable API. */
+    default LockTable.Usage lockUsage() {
+        return LockTable.Usage.NONE;
+    }
+
     /** All members, as this one knows them. */
     List<MemberInfo> members();
 

@@ -88,6 +88,24 @@ public final class MemberStore implements Store {
         });
     }
 
+    @Override
+    public long modRevisionAt(long revision, Bytes key) {
+        requirePast(revision);
+        return member.keyspace().run(PageAccess.BLOCKING, view -> view.modRevision(key, revision));
+    }
+
+    @Override
+    public Optional<Boolean> isUnchanged(List<KeyRange> ranges, long since, long through) {
+        requirePast(through);
+        return member.keyspace()
+                .run(PageAccess.BLOCKING, view -> Optional.of(view.isUnchanged(ranges, since, through)));
+    }
+
+    @Override
+    public LockReply lock(LockCall call) {
+        return await(member.lock(call), timeout.plusMillis(call.waitMillis()));
+    }
+
     /** Waits for a revision that this member may not have yet, though others do. */
     private void requirePast(long revision) {
         if (revision < 1) {
@@ -174,6 +192,10 @@ public final class MemberStore implements Store {
     }
 
     private <T> T await(CompletableFuture<T> future) {
+        return await(future, timeout);
+    }
+
+    private static <T> T await(CompletableFuture<T> future, Duration timeout) {
         try {
             return future.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException _) {

@@ -70,6 +70,30 @@ public interface Store extends AutoCloseable {
         batch.set(isDescending ? lastAt(revision, range, limit) : rangeAt(revision, range, limit), limit);
     }
 
+    /** Like {@link #getAt}, but returns only the key's {@link KeyValue#modRevision}, or 0 if it was absent. */
+    default long modRevisionAt(long revision, Bytes key) {
+        return getAt(revision, key).map(KeyValue::modRevision).orElse(0L);
+    }
+
+    /**
+     * Checks that no key in the ranges was put or deleted after {@code since}, up to some revision that is at least
+     * {@code through}.
+     *
+     * @return false if one was, or if {@code since} is compacted; empty if this store cannot tell without a commit
+     * @throws RefusedException with {@link Refusal.FutureRevision} if the store has not reached {@code through}
+     */
+    default Optional<Boolean> isUnchanged(List<KeyRange> ranges, long since, long through) {
+        return Optional.empty();
+    }
+
+    /**
+     * Calls the lock table of the store's leader. Locks can be lost at any time, and do not restrict reads or writes.
+     * Not a stable API.
+     */
+    default LockReply lock(LockCall call) {
+        return new LockReply.Unsupported();
+    }
+
     /** Writes a key, once. Returns the revision. */
     default long put(Bytes key, Bytes value) {
         return put(key, value, 0);

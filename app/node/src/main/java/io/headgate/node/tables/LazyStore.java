@@ -10,6 +10,8 @@ import io.headgate.store.KeyRange;
 import io.headgate.store.KeyValue;
 import io.headgate.store.KeyValueBatch;
 import io.headgate.store.LeaseHold;
+import io.headgate.store.LockCall;
+import io.headgate.store.LockReply;
 import io.headgate.store.MemberStore;
 import io.headgate.store.Store;
 import io.headgate.store.Subscription;
@@ -137,6 +139,21 @@ final class LazyStore implements Store {
     @Override
     public void readAt(long revision, KeyRange range, int limit, boolean isDescending, KeyValueBatch batch) {
         store(range).readAt(revision, range, limit, isDescending, batch);
+    }
+
+    @Override
+    public long modRevisionAt(long revision, Bytes key) {
+        return store(KeyRange.of(key)).modRevisionAt(revision, key);
+    }
+
+    @Override
+    public Optional<Boolean> isUnchanged(List<KeyRange> ranges, long since, long through) {
+        return store(HEADGATE_KEYS).isUnchanged(ranges, since, through);
+    }
+
+    @Override
+    public LockReply lock(LockCall call) {
+        return store(HEADGATE_KEYS).lock(call);
     }
 
     @Override
