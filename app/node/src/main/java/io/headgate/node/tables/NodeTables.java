@@ -25,6 +25,7 @@ import io.headgate.sql.session.SqlEngine;
 import io.headgate.sql.session.SqlOptions;
 import io.headgate.sql.spi.SqlEnvironment;
 import io.headgate.sql.spi.SystemTable;
+import io.headgate.sql.value.SqlLocale;
 import io.headgate.store.Keyspace;
 import io.headgate.store.Store;
 import io.headgate.systables.ConfigurationTables;
@@ -160,7 +161,8 @@ public final class NodeTables implements NodeComponent {
                 ? SqlOptions.DEFAULT
                 : new SqlOptions(
                         config.defaultIsolation().word().replace('-', ' '),
-                        config.readCommitted() == SqlConfig.ReadCommitted.REPEATABLE_READ);
+                        config.readCommitted() == SqlConfig.ReadCommitted.REPEATABLE_READ,
+                        SqlLocale.C);
     }
 
     /** An operator who holds the store's format wants to be able to downgrade, so the hold covers SQL tables too. */

@@ -1,6 +1,7 @@
 package io.headgate.sql.catalog;
 
 import io.headgate.sql.type.DataType;
+import io.headgate.sql.value.SqlLocale;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -13,12 +14,12 @@ import java.util.TreeMap;
 /** The objects that statements created: either those in the store, or the temporary ones of a session. */
 public final class StoredCatalog {
     /** A database in which nothing has been created. */
-    public static final StoredCatalog INITIAL = new StoredCatalog(
-            1, List.of(new SchemaDefinition(2200, SchemaCatalog.PUBLIC)), List.of(), List.of(), Map.of(), Map.of());
+    public static final StoredCatalog INITIAL = blank(List.of(new SchemaDefinition(2200, SchemaCatalog.PUBLIC)));
 
     /** The temporary objects of a new session. */
-    public static final StoredCatalog EMPTY = new StoredCatalog(1, List.of(), List.of(), List.of(), Map.of(), Map.of());
+    public static final StoredCatalog EMPTY = blank(List.of());
 
+    private final SqlLocale locale;
     private final int nextId;
     private final List<SchemaDefinition> schemas;
     private final List<DataType> enums;
@@ -39,12 +40,14 @@ public final class StoredCatalog {
      * @param statistics by the oid of the table
      */
     public StoredCatalog(
+            SqlLocale locale,
             int nextId,
             List<SchemaDefinition> schemas,
             List<DataType> enums,
             List<CatalogRelation> relations,
             Map<CommentTarget, String> comments,
             Map<Integer, TableStatistics> statistics) {
+        this.locale = locale;
         this.nextId = nextId;
         this.schemas = List.copyOf(schemas);
         this.enums = List.copyOf(enums);
@@ -61,6 +64,15 @@ public final class StoredCatalog {
                 .values()
                 .forEach(keys -> keys.sort(
                         Comparator.comparingInt(reference -> reference.key().oid())));
+    }
+
+    private static StoredCatalog blank(List<SchemaDefinition> schemas) {
+        return new StoredCatalog(SqlLocale.C, 1, schemas, List.of(), List.of(), Map.of(), Map.of());
+    }
+
+    /** Returns the locale of the database. It has no meaning in a catalog of temporary objects. */
+    public SqlLocale locale() {
+        return locale;
     }
 
     public int nextId() {
@@ -106,20 +118,24 @@ public final class StoredCatalog {
         return index;
     }
 
+    public StoredCatalog withLocale(SqlLocale locale) {
+        return new StoredCatalog(locale, nextId, schemas, enums, relations, comments, statistics);
+    }
+
     public StoredCatalog withNextId(int nextId) {
-        return new StoredCatalog(nextId, schemas, enums, relations, comments, statistics);
+        return new StoredCatalog(locale, nextId, schemas, enums, relations, comments, statistics);
     }
 
     public StoredCatalog withSchemas(List<SchemaDefinition> schemas) {
-        return new StoredCatalog(nextId, schemas, enums, relations, comments, statistics);
+        return new StoredCatalog(locale, nextId, schemas, enums, relations, comments, statistics);
     }
 
     public StoredCatalog withEnums(List<DataType> enums) {
-        return new StoredCatalog(nextId, schemas, enums, relations, comments, statistics);
+        return new StoredCatalog(locale, nextId, schemas, enums, relations, comments, statistics);
     }
 
     public StoredCatalog withRelations(List<CatalogRelation> relations) {
-        return new StoredCatalog(nextId, schemas, enums, relations, comments, statistics);
+        return new StoredCatalog(locale, nextId, schemas, enums, relations, comments, statistics);
     }
 
     /** Returns the catalog with a table, view or sequence in place of the one with its oid, or else added. */
@@ -134,10 +150,10 @@ public final class StoredCatalog {
     }
 
     public StoredCatalog withComments(Map<CommentTarget, String> comments) {
-        return new StoredCatalog(nextId, schemas, enums, relations, comments, statistics);
+        return new StoredCatalog(locale, nextId, schemas, enums, relations, comments, statistics);
     }
 
     public StoredCatalog withStatistics(Map<Integer, TableStatistics> statistics) {
-        return new StoredCatalog(nextId, schemas, enums, relations, comments, statistics);
+        return new StoredCatalog(locale, nextId, schemas, enums, relations, comments, statistics);
     }
 }

@@ -174,7 +174,7 @@ final class Dropping {
                 && comments.equals(catalog.comments())) {
             return catalog;
         }
-        return new StoredCatalog(catalog.nextId(), schemas, enums, relations, comments, statistics);
+        return new StoredCatalog(catalog.locale(), catalog.nextId(), schemas, enums, relations, comments, statistics);
     }
 
     private static Stream<CommentTarget> commentTargets(SchemaObject object) {

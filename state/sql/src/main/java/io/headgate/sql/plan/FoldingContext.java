@@ -5,6 +5,7 @@ import io.headgate.sql.function.FunctionContext;
 import io.headgate.sql.function.SessionRandom;
 import io.headgate.sql.value.ObjectNames;
 import io.headgate.sql.value.SessionSetting;
+import io.headgate.sql.value.SqlLocale;
 import io.headgate.sql.value.ValueContext;
 
 /** The context of immutable functions that are called while planning. They use no clock and no randomness. */
@@ -22,6 +23,11 @@ record FoldingContext(ValueContext values) implements FunctionContext {
     @Override
     public void checkCancelled() {
         values.checkCancelled();
+    }
+
+    @Override
+    public SqlLocale locale() {
+        return values.locale();
     }
 
     @Override

@@ -21,6 +21,7 @@ import io.headgate.sql.storage.StoredExpressions;
 import io.headgate.sql.storage.transaction.SessionHooks;
 import io.headgate.sql.value.ObjectNames;
 import io.headgate.sql.value.SessionSetting;
+import io.headgate.sql.value.SqlLocale;
 import io.headgate.sql.value.datetime.JavaTime;
 import io.headgate.sql.value.datetime.Micros;
 import java.util.Objects;
@@ -69,6 +70,7 @@ final class SessionContext implements QueryContext, ActivityContext, SessionHook
         catalogs = new SessionCatalogs(this, node);
         settings.set(SettingTable.SESSION_AUTHORIZATION, user.name(), /* isLocal= */ false);
         settings.keepAsStartupValues();
+        settings.followLocale(() -> whileWaiting(node.storage().locale()::shown));
     }
 
     /** Returns the session that a function is called in. */
@@ -211,6 +213,11 @@ final class SessionContext implements QueryContext, ActivityContext, SessionHook
     @Override
     public void checkCancelled() {
         guard.check();
+    }
+
+    @Override
+    public SqlLocale locale() {
+        return node.storage().locale().of(this);
     }
 
     @Override

@@ -47,8 +47,8 @@ final class SettingFunctions {
     private static <T> RowValue describe(
             FunctionArguments arguments, SettingDefinition definition, SessionSetting<T> setting) {
         SessionSettings settings = SessionContext.of(arguments).settings();
-        Function<T, String> inBaseUnit = value ->
-                value instanceof Long ? value.toString() : setting.formatter().apply(value);
+        Function<T, String> inBaseUnit =
+                value -> value instanceof Long ? value.toString() : settings.format(setting, value);
         T value = settings.get(setting);
         T reset = settings.resetValue(setting);
         return SessionFunctions.row(

@@ -7,9 +7,11 @@ import io.headgate.sql.session.resources.QueryMemoryPool;
 import io.headgate.sql.spi.SqlEnvironment;
 import io.headgate.sql.spi.SystemTable;
 import io.headgate.sql.storage.SqlStorage;
+import io.headgate.sql.value.SqlLocale;
 import io.headgate.sql.value.datetime.JavaTime;
 import io.headgate.store.Store;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
@@ -56,6 +58,12 @@ public final class SqlEngine implements AutoCloseable {
     /** Sets the options of the sessions that are opened from now on. */
     public void configure(SqlOptions next) {
         options = next;
+        resources.storage().locale().configure(next.locale());
+    }
+
+    /** Returns the locale of the database, if it has objects and a session has read their definitions. */
+    public Optional<SqlLocale> recordedLocale() {
+        return resources.storage().locale().recorded();
     }
 
     /** Opens a session that discards notices. The caller must close it. */

@@ -66,7 +66,8 @@ final class SessionCatalog {
         this.storage = storage;
     }
 
-    void begin(SqlStorage.CatalogVersion read) {
+    void begin(SqlStorage.CatalogVersion found) {
+        SqlStorage.CatalogVersion read = storage.locale().applyTo(found);
         if (failure != null) {
             failure = null;
             view = null;
@@ -207,6 +208,7 @@ final class SessionCatalog {
     }
 
     Bytes encode() {
+        storage.locale().checkMayChange(version);
         StoredCatalog catalog = stored().withNextId(nextId);
         return CatalogCodec.encode(formatToWrite() == 1 ? withOriginalViews(catalog) : catalog, formatToWrite());
     }

@@ -30,6 +30,7 @@ public final class SqlStorage implements AutoCloseable {
     private final SqlEnvironment environment;
     private final IntPredicate mayWriteFormat;
     private final TemporarySpace temporarySpace;
+    private final DatabaseLocale locale = new DatabaseLocale(this);
     private final AtomicBoolean isStarted = new AtomicBoolean();
     private final AtomicReference<CatalogVersion> newestCatalog = new AtomicReference<>(CatalogVersion.ABSENT);
     private volatile @Nullable Outage outage;
@@ -76,6 +77,10 @@ public final class SqlStorage implements AutoCloseable {
 
     public SessionTransaction newSession(SessionHooks hooks) {
         return new SessionTransaction(this, hooks, new TransactionKeys(hooks, temporarySpace));
+    }
+
+    public DatabaseLocale locale() {
+        return locale;
     }
 
     boolean hasStore() {

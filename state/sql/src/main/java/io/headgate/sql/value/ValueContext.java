@@ -16,4 +16,7 @@ public interface ValueContext {
 
     /** Returns the translation between object ids and names, for {@code regclass} and its relatives. */
     ObjectNames objectNames();
+
+    /** Returns the locale of the database. This may need the store, so ask only for text that is not ASCII. */
+    SqlLocale locale();
 }

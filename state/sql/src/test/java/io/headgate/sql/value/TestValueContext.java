@@ -29,6 +29,11 @@ public class TestValueContext implements ValueContext {
     public void checkCancelled() {}
 
     @Override
+    public SqlLocale locale() {
+        return SqlLocale.C;
+    }
+
+    @Override
     public ObjectNames objectNames() {
         throw new UnsupportedOperationException();
     }

@@ -5,6 +5,7 @@ import io.headgate.sql.function.FunctionContext;
 import io.headgate.sql.function.SessionRandom;
 import io.headgate.sql.value.ObjectNames;
 import io.headgate.sql.value.SessionSetting;
+import io.headgate.sql.value.SqlLocale;
 
 /**
  * The memory that one operator holds, which it releases all at once. It is also the context of aggregate functions, so
@@ -71,6 +72,11 @@ public final class MemoryAccount implements FunctionContext {
     @Override
     public void checkCancelled() {
         execution.checkCancelled();
+    }
+
+    @Override
+    public SqlLocale locale() {
+        return execution.context().locale();
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.headgate.sql.error.SqlState;
 import io.headgate.sql.session.settings.SettingDefinition.Handling;
 import io.headgate.sql.syntax.Identifiers;
 import io.headgate.sql.value.SessionSetting;
+import io.headgate.sql.value.SqlLocale;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +53,8 @@ public final class SessionSettings {
 
     /** Parameters such as {@code app.user}, by name in lower case. As in PostgreSQL, they are never removed. */
     private final Map<String, SettingDefinition> custom = new HashMap<>();
+
+    private Supplier<SqlLocale> locale = () -> SqlLocale.C;
 
     private Map<String, String> reported = Map.of();
 
@@ -188,7 +192,19 @@ public final class SessionSettings {
 
     /** Returns a value as {@code SHOW} does. */
     public <T> String show(SessionSetting<T> setting) {
-        return setting.formatter().apply(get(setting));
+        return format(setting, get(setting));
+    }
+
+    /** Formats the current or the reset value of a parameter. */
+    public <T> String format(SessionSetting<T> setting, T value) {
+        return SettingTable.LOCALES.contains(setting.name())
+                ? locale.get().label()
+                : setting.formatter().apply(value);
+    }
+
+    /** Sets the source of {@code lc_collate} and {@code lc_ctype}, which belong to the database. */
+    public void followLocale(Supplier<SqlLocale> source) {
+        locale = source;
     }
 
     /** Makes the current values those that {@code RESET} returns to. */

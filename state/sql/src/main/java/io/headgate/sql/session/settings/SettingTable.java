@@ -86,6 +86,9 @@ public final class SettingTable {
     public static final SessionSetting<Boolean> READ_ONLY = listed("transaction_read_only");
     public static final SessionSetting<Boolean> DEFERRABLE = listed("transaction_deferrable");
 
+    /** The parameters that show the locale of the database. */
+    static final Set<String> LOCALES = Set.of("lc_collate", "lc_ctype");
+
     /** The parameters of {@code ParameterStatus}. */
     static final List<String> REPORTED = List.of(
             "application_name",

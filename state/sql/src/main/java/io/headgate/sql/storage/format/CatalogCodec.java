@@ -36,6 +36,7 @@ import io.headgate.sql.syntax.tree.TableElement;
 import io.headgate.sql.type.DataType;
 import io.headgate.sql.type.EnumValue;
 import io.headgate.sql.type.Types;
+import io.headgate.sql.value.SqlLocale;
 import io.headgate.store.Bytes;
 import java.util.HashMap;
 import java.util.List;
@@ -46,10 +47,16 @@ import java.util.stream.LongStream;
 /**
  * The stored form of the catalog: a version, and in format 2 the components of its records in the order of their
  * declaration. Numbers are zigzag varints, enum constants are given by name, and types by oid.
+ *
+ * <p>Format 3 adds the locale at the start, and {@code isCollatedC} to each column. Only a database whose locale is not
+ * C has it, so that older releases reject exactly the databases whose indexes they would damage.
  */
 public final class CatalogCodec {
-    /** The latest format. */
+    /** The latest format of index keys, and of a catalog with the locale C. */
     public static final int FORMAT = 2;
+
+    /** The format of a catalog with another locale. */
+    public static final int LOCALE_FORMAT = 3;
 
     /** Stands for {@link LegacyJson#TYPE}, which shares the oid of {@code json}. */
     private static final int LEGACY_JSON = -1;
@@ -62,7 +69,7 @@ public final class CatalogCodec {
 
     /** Encodes a catalog, or fails with {@code 0A000} if the format cannot express it. */
     public static Bytes encode(StoredCatalog catalog, int format) {
-        return format == 1 ? new LegacyCatalogWriter(catalog).encode() : new Writer().encode(catalog);
+        return format == 1 ? new LegacyCatalogWriter(catalog).encode() : new Writer(catalog.locale()).encode(catalog);
     }
 
     public static StoredCatalog decode(Bytes encoded) {
@@ -70,20 +77,35 @@ public final class CatalogCodec {
         int format = in.int8();
         return switch (format) {
             case 1 -> new LegacyCatalogReader(in).decode();
-            case FORMAT -> new Reader(in).decode();
+            case FORMAT -> new Reader(in, SqlLocale.C).decode();
+            case LOCALE_FORMAT -> new Reader(in, locale(text(in))).decode();
             default ->
                 throw new SqlException(
                         SqlState.FEATURE_NOT_SUPPORTED,
-                        "the tables were written by a later release (their version: " + format + ", known: " + FORMAT
-                                + ")");
+                        "the tables were written by a later release (their version: " + format + ", known: "
+                                + LOCALE_FORMAT + ")");
         };
+    }
+
+    private static SqlLocale locale(String label) {
+        return SqlLocale.labelled(label).orElseThrow(() -> SqlException.unsupported("the locale " + label));
     }
 
     private static final class Writer {
         private final EncodingBuffer out = new EncodingBuffer();
+        private final SqlLocale locale;
+
+        Writer(SqlLocale locale) {
+            this.locale = locale;
+        }
 
         Bytes encode(StoredCatalog catalog) {
-            out.int8(FORMAT);
+            if (locale == SqlLocale.C) {
+                out.int8(FORMAT);
+            } else {
+                out.int8(LOCALE_FORMAT);
+                writeText(out, locale.label());
+            }
             out.zigzag(catalog.nextId());
             writeList(out, catalog.schemas(), schema -> named(schema.oid(), schema.name()));
             writeList(out, catalog.enums(), this::enumType);
@@ -163,6 +185,9 @@ public final class CatalogCodec {
             out.zigzag(column.identitySequence());
             writeOptionalText(out, column.generatedSql());
             writeOptionalBytes(out, column.missing());
+            if (locale != SqlLocale.C) {
+                out.bool(column.isCollatedC());
+            }
         }
 
         private void index(IndexDefinition index) {
@@ -223,10 +248,12 @@ public final class CatalogCodec {
 
     private static final class Reader {
         private final ByteSource in;
+        private final SqlLocale locale;
         private final Map<Integer, DataType> createdTypes = new HashMap<>();
 
-        Reader(ByteSource in) {
+        Reader(ByteSource in, SqlLocale locale) {
             this.in = in;
+            this.locale = locale;
         }
 
         StoredCatalog decode() {
@@ -238,7 +265,7 @@ public final class CatalogCodec {
             repeat(in, () -> comments.put(new CommentTarget(number(), number()), text(in)));
             var statistics = new HashMap<Integer, TableStatistics>();
             repeat(in, () -> statistics.put(number(), statistics()));
-            return new StoredCatalog(nextId, schemas, enums, relations, comments, statistics);
+            return new StoredCatalog(locale, nextId, schemas, enums, relations, comments, statistics);
         }
 
         private int number() {
@@ -311,7 +338,8 @@ public final class CatalogCodec {
                     ColumnDefinition.Identity.valueOf(text(in)),
                     number(),
                     optionalText(in),
-                    optionalBytes(in));
+                    optionalBytes(in),
+                    locale != SqlLocale.C && in.bool());
         }
 
         private IndexDefinition index(String schema, int table) {

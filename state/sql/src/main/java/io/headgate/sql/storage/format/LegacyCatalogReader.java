@@ -62,7 +62,7 @@ final class LegacyCatalogReader {
         var relations = new ArrayList<CatalogRelation>(tables.values());
         relations.addAll(sequences);
         relations.addAll(views);
-        return new StoredCatalog(nextId, StoredCatalog.INITIAL.schemas(), List.of(), relations, Map.of(), statistics);
+        return StoredCatalog.INITIAL.withNextId(nextId).withRelations(relations).withStatistics(statistics);
     }
 
     private TableDefinition table() {

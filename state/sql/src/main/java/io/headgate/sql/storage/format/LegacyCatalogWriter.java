@@ -18,6 +18,7 @@ import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.type.DataType;
 import io.headgate.sql.type.Types;
+import io.headgate.sql.value.SqlLocale;
 import io.headgate.store.Bytes;
 import java.util.List;
 import java.util.Objects;
@@ -34,6 +35,7 @@ final class LegacyCatalogWriter {
     }
 
     Bytes encode() {
+        require(catalog.locale() == SqlLocale.C, "a locale other than C");
         require(catalog.schemas().equals(StoredCatalog.INITIAL.schemas()), "a schema other than public");
         require(catalog.enums().isEmpty(), "an enum type");
         require(catalog.comments().isEmpty(), "a comment");
