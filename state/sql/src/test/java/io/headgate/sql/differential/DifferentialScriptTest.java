@@ -22,9 +22,13 @@ class DifferentialScriptTest {
     private static final Path DIRECTORY = Path.of("src/test/resources/io/headgate/sql/differential");
 
     static List<String> scripts() throws IOException {
-        try (Stream<Path> files = Files.list(DIRECTORY)) {
+        return selected(DIRECTORY, ".sql");
+    }
+
+    static List<String> selected(Path directory, String suffix) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> file.getFileName().toString())
-                    .filter(name -> name.endsWith(".sql") && name.startsWith(System.getProperty("headgate.script", "")))
+                    .filter(name -> name.endsWith(suffix) && name.startsWith(System.getProperty("headgate.script", "")))
                     .sorted()
                     .toList();
         }

@@ -55,6 +55,15 @@ final class HeadgateDatabase implements AutoCloseable {
     StatementOutcome run(ScriptStep step) {
         Future<?> timeout = watchdog.schedule(session::cancel, EnginePair.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         try {
+            return run(session, step);
+        } finally {
+            timeout.cancel(/* mayInterruptIfRunning= */ false);
+        }
+    }
+
+    /** Runs a query in any session, without a timeout. */
+    static StatementOutcome run(SqlSession session, ScriptStep step) {
+        try {
             List<SqlStatement> statements = session.parse(step.sql());
 
             var last = new Success(List.of(), List.of(), "");
@@ -62,7 +71,7 @@ final class HeadgateDatabase implements AutoCloseable {
                 if (statements.size() > 1) {
                     session.beginImplicitTransaction();
                 }
-                last = execute(statement, step.copyData());
+                last = execute(session, statement, step.copyData());
             }
             session.commitImplicitTransaction();
             return last;
@@ -71,8 +80,6 @@ final class HeadgateDatabase implements AutoCloseable {
             return e instanceof SqlException error && error.state() != SqlState.INTERNAL_ERROR
                     ? new Failure(error.state().code(), String.valueOf(error.getMessage()))
                     : internalError(e);
-        } finally {
-            timeout.cancel(/* mayInterruptIfRunning= */ false);
         }
     }
 
@@ -89,7 +96,7 @@ final class HeadgateDatabase implements AutoCloseable {
                         .collect(Collectors.joining(" < ", error + " at ", "")));
     }
 
-    private Success execute(SqlStatement statement, String copyData) {
+    private static Success execute(SqlSession session, SqlStatement statement, String copyData) {
         var rows = new ArrayList<List<@Nullable String>>();
         if (statement.kind() == SqlStatement.Kind.COPY_IN) {
             try (CopyFromClient copy = statement.copyIn()) {
@@ -108,7 +115,7 @@ final class HeadgateDatabase implements AutoCloseable {
         try (SqlResult result = statement.execute(List.of())) {
             while (result.next()) {
                 if (statement.kind() == SqlStatement.Kind.ROWS) {
-                    rows.add(row(result));
+                    rows.add(row(session, result));
                 }
             }
             List<ResultColumn> columns = result.columns().stream()
@@ -118,7 +125,7 @@ final class HeadgateDatabase implements AutoCloseable {
         }
     }
 
-    private List<@Nullable String> row(SqlResult result) {
+    private static List<@Nullable String> row(SqlSession session, SqlResult result) {
         var row = new ArrayList<@Nullable String>();
         for (DataType.Field column : result.columns()) {
             Object value = result.value(row.size());

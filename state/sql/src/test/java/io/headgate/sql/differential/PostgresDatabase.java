@@ -25,6 +25,11 @@ final class PostgresDatabase implements AutoCloseable {
         return session;
     }
 
+    /** Opens another session, which the caller must close. */
+    PostgresSocket connect() throws IOException {
+        return new PostgresSocket(name);
+    }
+
     void reconnect() throws IOException {
         session.close();
         session = new PostgresSocket(name);

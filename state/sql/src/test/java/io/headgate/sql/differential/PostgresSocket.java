@@ -18,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +44,7 @@ final class PostgresSocket implements AutoCloseable {
         out.writeInt(PROTOCOL_VERSION);
         out.write(startup);
         out.flush();
-        readResponse("");
+        new Response("").await();
     }
 
     boolean isInTransaction() {
@@ -61,11 +62,16 @@ final class PostgresSocket implements AutoCloseable {
     /** Returns the outcome of the last statement in a query. */
     StatementOutcome run(ScriptStep step) {
         try {
-            send('Q', step.sql() + "\0");
-            return readResponse(step.copyData());
+            return start(step).await();
         } catch (IOException e) {
             throw new UncheckedIOException(step.sql(), e);
         }
+    }
+
+    /** Sends a query without waiting for its response. */
+    Response start(ScriptStep step) throws IOException {
+        send('Q', step.sql() + "\0");
+        return new Response(step.copyData());
     }
 
     private void send(char type, String body) throws IOException {
@@ -76,11 +82,39 @@ final class PostgresSocket implements AutoCloseable {
         out.flush();
     }
 
-    private StatementOutcome readResponse(String copyData) throws IOException {
-        StatementOutcome outcome = new Success(List.of(), List.of(), "");
-        List<ResultColumn> columns = List.of();
-        var rows = new ArrayList<List<@Nullable String>>();
-        while (true) {
+    /** The response to one query, as far as it has been read. */
+    final class Response {
+        private final String copyData;
+        private StatementOutcome outcome = new Success(List.of(), List.of(), "");
+        private List<ResultColumn> columns = List.of();
+        private List<List<@Nullable String>> rows = new ArrayList<>();
+        private String lastNotice = "";
+        private boolean isComplete;
+
+        private Response(String copyData) {
+            this.copyData = copyData;
+        }
+
+        /** Reads the messages that have arrived, and returns the outcome if they complete the response. */
+        Optional<StatementOutcome> poll() throws IOException {
+            while (!isComplete && in.available() > 0) {
+                readMessage();
+            }
+            return isComplete ? Optional.of(outcome) : Optional.empty();
+        }
+
+        String lastNotice() {
+            return lastNotice;
+        }
+
+        private StatementOutcome await() throws IOException {
+            while (!isComplete) {
+                readMessage();
+            }
+            return outcome;
+        }
+
+        private void readMessage() throws IOException {
             byte type = in.readByte();
             var body = ByteBuffer.wrap(in.readNBytes(in.readInt() - Integer.BYTES));
             switch (type) {
@@ -88,6 +122,7 @@ final class PostgresSocket implements AutoCloseable {
                 case 'D' -> rows.add(row(body));
                 case 'd' -> rows.add(List.of(UTF_8.decode(body).toString()));
                 case 'E' -> outcome = failure(body);
+                case 'N' -> lastNotice = failure(body).message();
                 case 'G' -> {
                     send('d', copyData);
                     send('c', "");
@@ -99,7 +134,7 @@ final class PostgresSocket implements AutoCloseable {
                 }
                 case 'Z' -> {
                     isInTransaction = body.get() != 'I';
-                    return outcome;
+                    isComplete = true;
                 }
                 default -> {}
             }
