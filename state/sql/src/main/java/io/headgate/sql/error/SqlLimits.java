@@ -68,8 +68,8 @@ public final class SqlLimits {
     /** Bytes that a transaction keeps to return to savepoints: it may change one row again and again. */
     public static final int MAX_UNDO_BYTES = 48 << 20;
 
-    /** Foreign key and unique checks that wait for the end of a statement or transaction, each in the heap. */
-    public static final int MAX_PENDING_CHECKS = 200_000;
+    /** The foreign key and unique checks that wait for the end of a statement or transaction take a quarter at most. */
+    public static final int HEAP_PER_PENDING_CHECK_BYTE = 4;
 
     /** Keys of a dropped table or index that its transaction deletes itself. A schema job deletes more. */
     public static final int MAX_KEYS_DROPPED_AT_ONCE = 50;

@@ -7,13 +7,9 @@ import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.catalog.StoredCatalog;
 import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.error.SqlException;
-import io.headgate.sql.error.SqlLimits;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.syntax.tree.QualifiedName;
 import io.headgate.sql.syntax.tree.TableElement;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,51 +19,58 @@ import org.jspecify.annotations.Nullable;
 
 /** The constraint checks and foreign key actions of a transaction that have yet to run. */
 final class ConstraintQueue {
-    private final Deque<PendingCheck> immediate = new ArrayDeque<>();
-    private State state = State.INITIAL;
+    private final CheckSpace space;
+    private final CheckLog immediate = new CheckLog();
 
-    /**
-     * The deferred checks and the effect of {@code SET CONSTRAINTS}. Immutable, so a savepoint can keep it.
-     *
-     * @param modes whether constraints are deferred, by oid, or under 0 for all
-     */
-    record State(@Nullable Link deferred, Map<Integer, Boolean> modes) {
-        static final State INITIAL = new State(null, Map.of());
+    /** Only appended to, or replaced, so that a savepoint needs no copy. */
+    private CheckLog deferred = new CheckLog();
+
+    /** The effect of {@code SET CONSTRAINTS}: whether constraints are deferred, by oid, or under 0 for all. */
+    private Map<Integer, Boolean> modes = Map.of();
+
+    private long heldUnits;
+
+    /** The deferred checks and the modes at a savepoint. Restoring it invalidates all later states. */
+    record State(CheckLog deferred, CheckLog.Mark length, Map<Integer, Boolean> modes) {}
+
+    ConstraintQueue(CheckSpace space) {
+        this.space = space;
     }
 
-    /** A list of checks, the newest first. */
-    record Link(PendingCheck check, @Nullable Link older, int size) {}
-
     State state() {
-        return state;
+        return new State(deferred, deferred.mark(), modes);
     }
 
     void restore(State earlier) {
-        immediate.clear();
-        state = earlier;
+        immediate.truncate(CheckLog.Mark.START);
+        deferred = earlier.deferred();
+        deferred.truncate(earlier.length());
+        modes = earlier.modes();
+        account();
     }
 
     void clear() {
-        restore(State.INITIAL);
+        restore(new State(deferred, CheckLog.Mark.START, Map.of()));
     }
 
     void add(PendingCheck check) {
-        Link newest = state.deferred();
-        int deferredCount = newest == null ? 0 : newest.size();
-        if (immediate.size() + deferredCount >= SqlLimits.MAX_PENDING_CHECKS) {
-            throw new SqlException(
-                    SqlState.PROGRAM_LIMIT_EXCEEDED,
-                    "more than " + SqlLimits.MAX_PENDING_CHECKS + " constraint checks are pending");
+        (isDeferred(check) ? deferred : immediate).add(check);
+        long before = heldUnits;
+        account();
+        if (heldUnits > before) {
+            space.checkLimit();
         }
-        if (isDeferred(check)) {
-            state = new State(new Link(check, newest, deferredCount + 1), state.modes());
-        } else {
-            immediate.add(check);
+    }
+
+    private void account() {
+        long units = (immediate.heapBytes() + deferred.heapBytes()) / CheckSpace.UNIT_BYTES;
+        if (units != heldUnits) {
+            space.add(units - heldUnits);
+            heldUnits = units;
         }
     }
 
     private boolean isDeferred(PendingCheck check) {
-        Map<Integer, Boolean> modes = state.modes();
         return check.deferral().isDeferrable()
                 && modes.getOrDefault(
                         check.constraint(), modes.getOrDefault(0, check.deferral() == Deferral.INITIALLY_DEFERRED));
@@ -157,17 +160,7 @@ final class ConstraintQueue {
 
     /** Returns whether a change of this table has caused a check that is still deferred. */
     boolean involves(int table) {
-        return deferred().stream()
-                .anyMatch(check -> table
-                        == (check instanceof PendingCheck.Referenced referenced ? referenced.parent() : check.table()));
-    }
-
-    private List<PendingCheck> deferred() {
-        var checks = new ArrayList<PendingCheck>();
-        for (Link link = state.deferred(); link != null; link = link.older()) {
-            checks.add(link.check());
-        }
-        return checks.reversed();
+        return deferred.involves(table);
     }
 
     void runImmediate(QueryContext context) {
@@ -175,30 +168,44 @@ final class ConstraintQueue {
             return;
         }
         var runner = new ConstraintRunner(context);
-        for (PendingCheck check = immediate.poll(); check != null; check = immediate.poll()) {
+        immediate.drain(check -> {
             context.checkCancelled();
             runner.run(check);
-        }
+        });
+        account();
     }
 
     void runAll(QueryContext context) {
-        if (state.deferred() != null) {
+        if (!deferred.isEmpty()) {
             applyModes(context, Map.of(0, false));
         }
     }
 
     void setMode(QueryContext context, List<QualifiedName> names, boolean isDeferred) {
-        var modes = new HashMap<>(names.isEmpty() ? Map.of(0, isDeferred) : state.modes());
+        var next = new HashMap<>(names.isEmpty() ? Map.of(0, isDeferred) : modes);
         names.forEach(name ->
-                constraintsNamed(context.catalog(), name, isDeferred).forEach(oid -> modes.put(oid, isDeferred)));
-        applyModes(context, Map.copyOf(modes));
+                constraintsNamed(context.catalog(), name, isDeferred).forEach(oid -> next.put(oid, isDeferred)));
+        applyModes(context, Map.copyOf(next));
     }
 
-    private void applyModes(QueryContext context, Map<Integer, Boolean> modes) {
-        List<PendingCheck> checks = deferred();
-        state = new State(null, modes);
-        checks.forEach(this::add);
+    /** Runs the checks that are no longer deferred. They change no rows, and so add no checks. */
+    private void applyModes(QueryContext context, Map<Integer, Boolean> next) {
+        modes = next;
         runImmediate(context);
+        var runner = new ConstraintRunner(context);
+        var remaining = new CheckLog();
+        deferred.forEach(check -> {
+            context.checkCancelled();
+            if (isDeferred(check)) {
+                remaining.add(check);
+            } else {
+                runner.run(check);
+            }
+        });
+        if (!remaining.mark().equals(deferred.mark())) {
+            deferred = remaining;
+            account();
+        }
     }
 
     /** Returns the constraints with a name in the first schema that has any. */

@@ -38,7 +38,7 @@ public final class SessionTransaction implements AutoCloseable {
     private final TransactionKeys keys;
     private final SessionCatalog catalog;
     private final SessionSequences sequences;
-    private final ConstraintQueue constraints = new ConstraintQueue();
+    private final ConstraintQueue constraints;
     private final RowNumbers rowNumbers;
 
     /** The indexes to build after the commit. */
@@ -77,6 +77,7 @@ public final class SessionTransaction implements AutoCloseable {
     SessionTransaction(SqlStorage storage, SessionHooks hooks, TransactionKeys keys) {
         this.storage = storage;
         this.hooks = hooks;
+        constraints = new ConstraintQueue(storage.checkSpace());
         this.keys = keys;
         catalog = new SessionCatalog(storage);
         sequences = new SessionSequences(storage, keys, catalog, hooks);

@@ -30,6 +30,7 @@ public final class SqlStorage implements AutoCloseable {
     private final SqlEnvironment environment;
     private final IntPredicate mayWriteFormat;
     private final TemporarySpace temporarySpace;
+    private final CheckSpace checkSpace;
     private final DatabaseLocale locale = new DatabaseLocale(this);
     private final AtomicBoolean isStarted = new AtomicBoolean();
     private final AtomicReference<CatalogVersion> newestCatalog = new AtomicReference<>(CatalogVersion.ABSENT);
@@ -57,6 +58,7 @@ public final class SqlStorage implements AutoCloseable {
      */
     public SqlStorage(@Nullable Store store, SqlEnvironment environment, IntPredicate mayWriteFormat) {
         this.environment = environment;
+        checkSpace = new CheckSpace(environment.heapBytes());
         this.mayWriteFormat = mayWriteFormat;
         temporarySpace = new TemporarySpace(Runtime.getRuntime().maxMemory() / SqlLimits.HEAP_PER_TEMPORARY_BYTE);
         if (store == null) {
@@ -77,6 +79,10 @@ public final class SqlStorage implements AutoCloseable {
 
     public SessionTransaction newSession(SessionHooks hooks) {
         return new SessionTransaction(this, hooks, new TransactionKeys(hooks, temporarySpace));
+    }
+
+    CheckSpace checkSpace() {
+        return checkSpace;
     }
 
     public DatabaseLocale locale() {
