@@ -47,6 +47,7 @@ sql:
   connections: 100
   default-isolation: read-committed
   read-committed: statement-snapshots
+  locale: C.UTF-8
 access-log:
   - { path: "-" }
   - syslog: { address: "127.0.0.1:514", facility: local3, severity: notice, tag: shop, hostname: false }

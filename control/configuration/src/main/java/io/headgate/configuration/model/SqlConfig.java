@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param connections open at a time
  * @param defaultIsolation the level of transactions that request none
  * @param readCommitted the meaning of the level {@code READ COMMITTED}
+ * @param locale the locale of a database in which nothing has been created
  */
 public record SqlConfig(
         SourcePosition source,
@@ -25,7 +26,8 @@ public record SqlConfig(
         @Nullable Path clientAuthority,
         int connections,
         Isolation defaultIsolation,
-        ReadCommitted readCommitted) {
+        ReadCommitted readCommitted,
+        InitialLocale locale) {
     /** The engine has no more sessions at a time: each has a database of its own. */
     public static final IntRange CONNECTIONS = new IntRange(1, 200);
 
@@ -53,6 +55,17 @@ public record SqlConfig(
         @Override
         public String word() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    /** The locales of a new database. */
+    public enum InitialLocale implements ConfigKeyword {
+        C,
+        C_UTF8;
+
+        @Override
+        public String word() {
+            return this == C ? "C" : "C.UTF-8";
         }
     }
 

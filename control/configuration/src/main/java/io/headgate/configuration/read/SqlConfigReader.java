@@ -3,6 +3,7 @@ package io.headgate.configuration.read;
 import io.headgate.configuration.model.AdminConfig;
 import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.model.SqlConfig;
+import io.headgate.configuration.model.SqlConfig.InitialLocale;
 import io.headgate.configuration.model.SqlConfig.Isolation;
 import io.headgate.configuration.model.SqlConfig.ReadCommitted;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
@@ -40,6 +41,7 @@ public final class SqlConfigReader {
         Isolation isolation = section.word("default-isolation", Isolation.SERIALIZABLE, Isolation.values());
         ReadCommitted readCommitted =
                 section.word("read-committed", ReadCommitted.STATEMENT_SNAPSHOTS, ReadCommitted.values());
+        InitialLocale locale = section.word("locale", InitialLocale.C, InitialLocale.values());
         boolean isRead = (cert == null || certificate != null)
                 && (cert == null || section.has("client-ca") == (authority != null));
         if (bind == null || !isRead) {
@@ -50,6 +52,6 @@ public final class SqlConfigReader {
         if (!bind.getAddress().isLoopbackAddress() && (certificate == null || !knowsClients)) {
             return section.read("bind", value -> value.error(Kind.VALUE, value.shown() + UNPROTECTED));
         }
-        return new SqlConfig(section.at(), bind, certificate, authority, connections, isolation, readCommitted);
+        return new SqlConfig(section.at(), bind, certificate, authority, connections, isolation, readCommitted, locale);
     }
 }

@@ -1,9 +1,9 @@
 package io.headgate.sql.bind;
 
-import io.headgate.sql.bind.typing.ExplicitCollations;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.logical.Expr;
+import io.headgate.sql.logical.ImplicitCollation;
 import io.headgate.sql.syntax.Identifiers;
 import io.headgate.sql.syntax.tree.QualifiedName;
 import io.headgate.sql.syntax.tree.SqlExpression;
@@ -33,7 +33,8 @@ final class ExpressionBinder {
             statement.count(1);
             Expr value = dispatch(expression);
             statement.collations().derive(expression, value.type());
-            return value;
+            // A printer finds its notes by the identity of the nodes.
+            return statement.isForPrinting() ? value : statement.collations().applyTo(expression, value);
         } catch (SqlException e) {
             throw e.at(expression.position());
         }
@@ -154,7 +155,7 @@ final class ExpressionBinder {
 
     private Expr collate(SqlExpression.Collate collate) {
         Expr operand = bind(collate.operand());
-        if (!ExplicitCollations.isCollatable(operand.type())) {
+        if (!ImplicitCollation.isCollatable(operand.type())) {
             throw new SqlException(
                     SqlState.DATATYPE_MISMATCH, "collations are not supported by type " + operand.type());
         }

@@ -11,6 +11,7 @@ import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.logical.Assignment;
 import io.headgate.sql.logical.Expr;
+import io.headgate.sql.logical.ImplicitCollation;
 import io.headgate.sql.logical.LogicalPlan;
 import io.headgate.sql.logical.PlanVariable;
 import io.headgate.sql.syntax.tree.FromItem;
@@ -68,7 +69,11 @@ final class FromEntry {
     /** Returns new variables for the columns of a table. */
     static List<PlanVariable> variables(CatalogRelation relation) {
         return relation.columns().stream()
-                .map(column -> new PlanVariable(column.name(), column.type(), column.modifier()))
+                .map(column -> new PlanVariable(
+                        column.name(),
+                        column.type(),
+                        column.modifier(),
+                        column.isCollatedC() || ImplicitCollation.isC(column.type())))
                 .toList();
     }
 
@@ -223,7 +228,8 @@ final class FromEntry {
                         .map(column -> new DataType.Field(
                                 column.name(),
                                 column.value().type(),
-                                column.value().modifier()))
+                                column.value().modifier(),
+                                ImplicitCollation.isC(column.value())))
                         .toList()));
     }
 

@@ -9,6 +9,7 @@ import io.headgate.sql.error.SqlState;
 import io.headgate.sql.function.CallTypes;
 import io.headgate.sql.logical.Expr;
 import io.headgate.sql.logical.Exprs;
+import io.headgate.sql.logical.ImplicitCollation;
 import io.headgate.sql.logical.LogicalPlan;
 import io.headgate.sql.logical.PlanVariable;
 import io.headgate.sql.syntax.tree.FromItem;
@@ -105,14 +106,23 @@ final class FunctionSourceBinder {
         }
         if (value.type().isRow()) {
             List<PlanVariable> fields = value.type().fields().stream()
-                    .map(field -> new PlanVariable(field.name(), field.type(), field.modifier()))
+                    .map(field -> new PlanVariable(
+                            field.name(),
+                            field.type(),
+                            field.modifier(),
+                            field.isCollatedC() || ImplicitCollation.isC(field.type())))
                     .toList();
             return new LogicalPlan.SetCall(value, fields, /* expandsRow= */ true);
         }
         String name = outputs.size() == 1 && !outputs.getFirst().name().isEmpty()
                 ? outputs.getFirst().name()
                 : Objects.requireNonNullElse(alias, level.statement().columnName(call.expression()));
-        return new LogicalPlan.SetCall(value, List.of(PlanVariable.of(name, value)), /* expandsRow= */ false);
+        var result = new PlanVariable(
+                name,
+                value.type(),
+                value.modifier(),
+                level.statement().collations().isC(call.expression(), value));
+        return new LogicalPlan.SetCall(value, List.of(result), /* expandsRow= */ false);
     }
 
     private List<DataType.Field> fields(List<FromItem.TypedColumn> columns) {

@@ -5,12 +5,14 @@ import io.headgate.sql.bind.typing.CastBuilder;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.logical.Expr;
+import io.headgate.sql.logical.ImplicitCollation;
 import io.headgate.sql.logical.LogicalPlan;
 import io.headgate.sql.logical.PlanVariable;
 import io.headgate.sql.syntax.tree.FromItem;
 import io.headgate.sql.syntax.tree.SqlExpression;
 import io.headgate.sql.syntax.tree.SqlQuery;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -87,10 +89,12 @@ final class QueryBinder {
     private BoundQuery values(SqlQuery.Values values) {
         RowLocks.NONE.and(values.tail().locking()).reject("VALUES");
         var rows = new ArrayList<List<Expr>>();
+        var collatedC = new BitSet();
         for (List<SqlExpression> row : values.rows()) {
             rows.add(new ArrayList<>(level.in(Clause.VALUES, () -> new ConstructorBinder(level).list(row))));
             checkSameLength(rows.getFirst(), rows.getLast(), row.getFirst().position());
             row.forEach(level.statement().collations()::checkOutput);
+            markCollatedC(row, rows.getLast(), collatedC);
         }
         var outputs = new ArrayList<PlanVariable>();
         for (int i = 0; i < rows.getFirst().size(); i++) {
@@ -102,7 +106,10 @@ final class QueryBinder {
                     rows.get(row).set(column, unified.get(row));
                 }
                 outputs.add(new PlanVariable(
-                        "column" + (column + 1), CastBuilder.typeOf(unified), CastBuilder.commonModifier(unified)));
+                        "column" + (column + 1),
+                        CastBuilder.typeOf(unified),
+                        CastBuilder.commonModifier(unified),
+                        collatedC.get(column)));
             } catch (SqlException e) {
                 throw e.at(values.rows().getLast().getFirst().position());
             }
@@ -123,6 +130,17 @@ final class QueryBinder {
             throw SqlException.unsupported("an aggregate or window function in the ORDER BY of VALUES");
         }
         return tail.finish(query.plan(), UnaryOperator.identity());
+    }
+
+    private void markCollatedC(List<SqlExpression> written, List<Expr> row, BitSet columns) {
+        boolean hasStar = written.stream().anyMatch(ConstructorBinder::isStar);
+        for (int i = 0; i < row.size(); i++) {
+            if (hasStar
+                    ? ImplicitCollation.isC(row.get(i))
+                    : level.statement().collations().isC(written.get(i), row.get(i))) {
+                columns.set(i);
+            }
+        }
     }
 
     static void checkSameLength(List<?> firstRow, List<?> row, int position) {

@@ -111,7 +111,7 @@ final class QueryTail {
             // The key of an unused window is not needed, unless it multiplies the rows.
             boolean isNeeded = entry.name() == null ? ExprSearch.returnsSet(entry.value()) : !isUntyped(entry.value());
             if (isKey(entry) || isNeeded) {
-                PlanVariable variable = PlanVariable.of(Objects.requireNonNullElse(entry.name(), "key"), entry.value());
+                PlanVariable variable = entry.newVariable();
                 variables.put(entry, variable);
                 (isAfterSort(entry, hasSetKey) ? late : early)
                         .add(new Assignment(variable, ExpressionBinder.withoutCollation(entry.value())));

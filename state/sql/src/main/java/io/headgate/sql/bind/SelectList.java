@@ -8,6 +8,8 @@ import io.headgate.sql.bind.typing.CastBuilder;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.logical.Expr;
+import io.headgate.sql.logical.ImplicitCollation;
+import io.headgate.sql.logical.PlanVariable;
 import io.headgate.sql.syntax.tree.SqlExpression;
 import io.headgate.sql.syntax.tree.SqlQuery;
 import io.headgate.sql.type.DataType;
@@ -29,6 +31,7 @@ final class SelectList {
         private final @Nullable String name;
         private final int position;
         private Expr value;
+        private boolean isCollatedC;
 
         /** Counts the entries from 1 in the order in which they first became a key; 0 for none. */
         private int keyNumber;
@@ -37,6 +40,7 @@ final class SelectList {
             this.name = name;
             this.value = value;
             this.position = position;
+            isCollatedC = ImplicitCollation.isC(value);
         }
 
         /** Is null unless the entry is a result column. */
@@ -51,6 +55,12 @@ final class SelectList {
 
         Expr value() {
             return value;
+        }
+
+        /** Returns a new variable for the value. */
+        PlanVariable newVariable() {
+            return new PlanVariable(
+                    Objects.requireNonNullElse(name, "key"), value.type(), value.modifier(), isCollatedC);
         }
 
         void replace(Expr other) {
@@ -93,7 +103,18 @@ final class SelectList {
                             ? new ConstructorBinder(level).expand(expression)
                             : List.of(output(target)));
             outputs.forEach(output -> add(output, expression.position()));
+            if (!ConstructorBinder.isStar(expression)) {
+                collate(columns.getLast(), expression);
+            }
             ConstructorBinder.checkWidth(columns.size(), expression.position());
+        }
+    }
+
+    private void collate(Entry column, SqlExpression written) {
+        column.isCollatedC = level.statement().collations().isC(written, column.value);
+        if (column.isCollatedC) {
+            // A literal without a type gets no variable, and would lose its collation.
+            column.replace(level.casts().typed(column.value));
         }
     }
 

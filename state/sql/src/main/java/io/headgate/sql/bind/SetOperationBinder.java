@@ -7,6 +7,7 @@ import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlLimits;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.logical.Expr;
+import io.headgate.sql.logical.ImplicitCollation;
 import io.headgate.sql.logical.LogicalPlan;
 import io.headgate.sql.logical.PlanVariable;
 import io.headgate.sql.syntax.tree.SqlQuery;
@@ -81,8 +82,11 @@ final class SetOperationBinder {
                 noteType(right.outputs().get(i).value(), pair.getLast());
                 leftValues.add(pair.getFirst());
                 rightValues.add(pair.getLast());
-                outputs.add(
-                        new PlanVariable(column.name(), CastBuilder.typeOf(pair), CastBuilder.commonModifier(pair)));
+                outputs.add(new PlanVariable(
+                        column.name(),
+                        CastBuilder.typeOf(pair),
+                        CastBuilder.commonModifier(pair),
+                        ImplicitCollation.isAnyC(pair)));
                 if (!branch.all() || branch.operator() != SqlQuery.SetOperator.UNION) {
                     SelectList.requireOrder(outputs.getLast().type(), "an equality operator");
                 }

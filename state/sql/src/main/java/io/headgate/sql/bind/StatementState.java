@@ -38,7 +38,7 @@ final class StatementState {
     private final CastBuilder casts;
     private final OperatorResolver operators;
     private final FunctionResolver functions;
-    private final ExplicitCollations collations = new ExplicitCollations();
+    private final ExplicitCollations collations;
 
     /** The entry of {@code FROM} that provides each variable, or each reference to a whole row. */
     private final IdentityHashMap<Expr, FromEntry> origins = new IdentityHashMap<>();
@@ -82,6 +82,7 @@ final class StatementState {
                 context.values(), (position, value) -> record(() -> new TextReference.Literal(position, value)));
         casts = new CastBuilder(context.functions(), untyped);
         operators = new OperatorResolver(context.functions(), casts);
+        collations = new ExplicitCollations(context.functions());
         functions = new FunctionResolver(context.functions(), casts);
     }
 

@@ -135,7 +135,7 @@ final class WithClause {
                     "WITH query \"" + member.handle + "\" does not have a RETURNING clause");
         }
         List<PlanVariable> outputs = member.columns.stream()
-                .map(column -> new PlanVariable(column.name(), column.type(), column.modifier()))
+                .map(column -> new PlanVariable(column.name(), column.type(), column.modifier(), column.isCollatedC()))
                 .toList();
         if (member.stage == Stage.RECURSIVE_TERM) {
             level.statement().hiddenColumns().addAll(outputs.subList(member.ownColumns, outputs.size()));
@@ -269,7 +269,8 @@ final class WithClause {
             columns.add(new DataType.Field(
                     columns.size() < names.size() ? names.get(columns.size()) : field.name(),
                     field.type() == Types.UNKNOWN ? Types.TEXT : field.type(),
-                    field.modifier()));
+                    field.modifier(),
+                    field.isCollatedC()));
         }
         return columns;
     }

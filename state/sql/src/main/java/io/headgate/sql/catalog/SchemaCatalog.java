@@ -239,7 +239,8 @@ public final class SchemaCatalog {
     /** Returns the composite type of a table or view. That of a virtual table is {@code record}. */
     public DataType rowType(CatalogRelation relation) {
         List<DataType.Field> fields = relation.columns().stream()
-                .map(column -> new DataType.Field(column.name(), column.type(), column.modifier()))
+                .map(column ->
+                        new DataType.Field(column.name(), column.type(), column.modifier(), column.isCollatedC()))
                 .toList();
         if (relation instanceof VirtualTable) {
             return DataType.record(fields);

@@ -62,7 +62,9 @@ final class ColumnCreation {
         DataType.Field type =
                 serial == null ? Binder.type(column.type(), edit.binding()) : new DataType.Field("", serial);
         checkCollation(column.collation(), type.type());
-        return of(number, new DataType.Field(column.name(), type.type(), type.modifier()))
+        return edit.collated(
+                        of(number, new DataType.Field(column.name(), type.type(), type.modifier())),
+                        isC(column.collation()))
                 .withNotNull(Objects.equals(column.notNull(), true) || serial != null || column.identity() != null);
     }
 
@@ -100,7 +102,11 @@ final class ColumnCreation {
         return type.name().schema() == null ? SERIALS.get(type.name().name()) : null;
     }
 
-    /** Accepts one collation besides the default, so that columns, which do not record theirs, cannot conflict. */
+    static boolean isC(@Nullable QualifiedName collation) {
+        return collation != null && collation.name().equals("C");
+    }
+
+    /** Accepts one collation besides the default, so that columns cannot conflict. */
     static void checkCollation(@Nullable QualifiedName collation, DataType type) {
         if (collation == null) {
             return;

@@ -19,6 +19,7 @@ import io.headgate.sql.storage.QueryContext;
 import io.headgate.sql.storage.SessionTransaction;
 import io.headgate.sql.syntax.tree.SourceExpression;
 import io.headgate.sql.type.DataType;
+import io.headgate.sql.value.SqlLocale;
 import io.headgate.sql.value.ValueCodec;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -41,6 +42,11 @@ final class SchemaEdit {
 
     SessionTransaction transaction() {
         return context.transaction();
+    }
+
+    /** Returns a column with or without the collation C, which is recorded only if the database has another. */
+    ColumnDefinition collated(ColumnDefinition column, boolean isC) {
+        return column.withCollatedC(isC && catalog().stored().locale() != SqlLocale.C);
     }
 
     SchemaCatalog catalog() {

@@ -41,6 +41,7 @@ final class TableCopy {
                                 number(column.number()),
                                 new DataType.Field(column.name(), column.type(), column.modifier()))
                         .withNotNull(column.isNotNull())
+                        .withCollatedC(column.isCollatedC())
                         .withDefault(including.contains(TableElement.LikeOption.DEFAULTS) ? column.defaultSql() : null)
                         .withGenerated(
                                 including.contains(TableElement.LikeOption.GENERATED) ? column.generatedSql() : null))

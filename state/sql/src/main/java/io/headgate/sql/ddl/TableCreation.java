@@ -76,7 +76,8 @@ final class TableCreation {
         }
         var columns = new ArrayList<ColumnDefinition>();
         ViewCreation.renamed(query.columns(), create.columns())
-                .forEach(field -> columns.add(ColumnCreation.of(columns.size() + 1, field)));
+                .forEach(field ->
+                        columns.add(edit.collated(ColumnCreation.of(columns.size() + 1, field), field.isCollatedC())));
         TableDefinition table = define(create.table(), schema, columns);
         return create.withData()
                 ? OptionalLong.of(fill(table, QueryPlanner.plan(query, binding), parameters))

@@ -87,7 +87,10 @@ final class TypeChange {
                 throw SqlException.unsupported("altering the type of column \"" + old.name() + "\" twice");
             }
             boolean isIndexed = checkUsers(before, old);
-            needsRewrite |= isIndexed || action.using() != null || !includes(column, old);
+            needsRewrite |= isIndexed
+                    || action.using() != null
+                    || !includes(column, old)
+                    || column.isCollatedC() != old.isCollatedC();
             after = after.with(column);
         }
         try {
@@ -115,7 +118,8 @@ final class TypeChange {
         if (old.identitySequence() != 0) {
             ColumnCreation.requireIdentityType(checked.type());
         }
-        ColumnDefinition column = old.withType(checked.type(), checked.modifier());
+        ColumnDefinition column =
+                edit.collated(old.withType(checked.type(), checked.modifier()), ColumnCreation.isC(action.collation()));
         String sql = old.defaultSql();
         if (sql == null || old.type().isSame(column.type())) {
             return column;

@@ -28,7 +28,9 @@ final class ViewCreation {
         Binder.statement(create.query(), edit.binding());
         StoredSql query = StoredSql.ofQuery(create.queryText(), edit.binding());
         List<String> parameters = StorageParameters.VIEW.set(List.of(), create.options());
-        List<ColumnDefinition> columns = columns(query, create.columns());
+        List<ColumnDefinition> columns = columns(query, create.columns()).stream()
+                .map(column -> edit.collated(column, column.isCollatedC()))
+                .toList();
         String name = create.name().name();
         boolean usesTemporary = SchemaEdit.usesTemporary(query);
         if (usesTemporary && !create.temporary()) {
@@ -78,7 +80,8 @@ final class ViewCreation {
         var columns = new ArrayList<ColumnDefinition>();
         List<DataType.Field> fields = renamed(query.columns(), names);
         for (DataType.Field field : fields) {
-            columns.add(ColumnDefinition.of(columns.size() + 1, field.name(), field.type(), field.modifier()));
+            columns.add(ColumnDefinition.of(columns.size() + 1, field.name(), field.type(), field.modifier())
+                    .withCollatedC(field.isCollatedC()));
         }
         ColumnCreation.requireDistinctNames(columns);
         for (DataType.Field field : fields) {
@@ -99,7 +102,10 @@ final class ViewCreation {
             result.set(
                     i,
                     new DataType.Field(
-                            names.get(i), fields.get(i).type(), fields.get(i).modifier()));
+                            names.get(i),
+                            fields.get(i).type(),
+                            fields.get(i).modifier(),
+                            fields.get(i).isCollatedC()));
         }
         return result;
     }

@@ -1,6 +1,7 @@
 package io.headgate.sql.function;
 
 import io.headgate.sql.type.DataType;
+import io.headgate.sql.value.SqlLocale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,11 @@ public final class FunctionArguments {
 
     public CallTypes types() {
         return types;
+    }
+
+    /** Returns the locale of a function that was registered as {@link FunctionTableBuilder.Slot#collated}. */
+    public SqlLocale locale() {
+        return types.isCollatedC() ? SqlLocale.C : context.locale();
     }
 
     public FunctionContext context() {

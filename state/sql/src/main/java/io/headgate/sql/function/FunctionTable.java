@@ -5,16 +5,19 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** All functions, operators and casts of PostgreSQL, with the bodies of those that Headgate implements. Immutable. */
 public final class FunctionTable {
     private final PostgresSignatures signatures;
     private final Map<Integer, FunctionBody> bodies;
+    private final Set<Integer> collated;
 
-    FunctionTable(PostgresSignatures signatures, Map<Integer, FunctionBody> bodies) {
+    FunctionTable(PostgresSignatures signatures, Map<Integer, FunctionBody> bodies, Set<Integer> collated) {
         this.signatures = signatures;
         this.bodies = Map.copyOf(bodies);
+        this.collated = Set.copyOf(collated);
     }
 
     /** Returns the overloads of a function in {@code pg_catalog}. */
@@ -35,6 +38,11 @@ public final class FunctionTable {
     /** Returns a function's body; empty if Headgate does not implement it. */
     public Optional<FunctionBody> body(FunctionSignature function) {
         return Optional.ofNullable(bodies.get(function.oid()));
+    }
+
+    /** Returns whether a function's result depends on the collation of its arguments. */
+    public boolean isCollated(FunctionSignature function) {
+        return collated.contains(function.oid());
     }
 
     public Stream<FunctionSignature> allFunctions() {

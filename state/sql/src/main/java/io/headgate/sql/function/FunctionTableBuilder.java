@@ -3,15 +3,18 @@ package io.headgate.sql.function;
 import io.headgate.sql.type.DataType;
 import io.headgate.sql.type.Types;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 
 /** Attaches bodies to PostgreSQL's signatures. An unknown signature or a second body is a programming error. */
 public final class FunctionTableBuilder {
     private final PostgresSignatures signatures = new PostgresSignatures();
     private final Map<Integer, FunctionBody> bodies = new HashMap<>();
+    private final Set<Integer> collated = new HashSet<>();
 
     /** Starts with the window functions, and the comparisons and {@code send} function of each supported type. */
     public FunctionTableBuilder() {
@@ -89,7 +92,7 @@ public final class FunctionTableBuilder {
     }
 
     public FunctionTable build() {
-        return new FunctionTable(signatures, bodies);
+        return new FunctionTable(signatures, bodies, collated);
     }
 
     /** A signature that is about to get its body. */
@@ -98,6 +101,12 @@ public final class FunctionTableBuilder {
 
         private Slot(FunctionSignature function) {
             this.function = function;
+        }
+
+        /** Declares that the result depends on the letters that the arguments' collation has. */
+        public Slot collated() {
+            collated.add(function.oid());
+            return this;
         }
 
         public <A> void unary(FunctionBody.Unary<A> body) {

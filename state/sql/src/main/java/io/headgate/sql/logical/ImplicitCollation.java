@@ -27,16 +27,26 @@ public final class ImplicitCollation {
         }
         return switch (value) {
             case PlanVariable variable -> variable.isCollatedC();
-            case Expr.Let let -> isC(let.body());
+            case Expr.Let let -> isC(let.body()) || isNullIfOfC(let);
             case Expr.Subquery subquery -> isC(subquery.plan().outputs().getFirst());
             case Expr.FieldOf field
             when field.row() instanceof Expr.RowOf row -> isC(row.fields().get(field.index()));
+            case Expr.FieldOf field ->
+                isC(field.type())
+                        || field.row().type().fields().get(field.index()).isCollatedC();
             default -> {
                 List<Expr> operands = Exprs.operands(value);
                 yield isAnyC(operands)
                         || (isC(value.type()) && operands.stream().noneMatch(each -> isCollatable(each.type())));
             }
         };
+    }
+
+    /** The second argument of {@code NULLIF} counts too, though it is only compared. */
+    private static boolean isNullIfOfC(Expr.Let let) {
+        return let.body() instanceof Expr.Case choice
+                && let.variable().equals(choice.otherwise())
+                && isAnyC(Exprs.operands(choice.branches().getFirst().condition()));
     }
 
     /** Returns whether an operation on these values has the collation C. */

@@ -9,6 +9,7 @@ final class CatalogOids {
     static final int DATABASE_OWNER = 6171;
     static final int DATABASE = 5;
     static final int SYSTEM_SCHEMA = 11;
+    static final int C_COLLATION = 950;
     static final int DEFAULT_TABLESPACE = 1663;
     static final int HEAP = 2;
     static final int BTREE = 403;

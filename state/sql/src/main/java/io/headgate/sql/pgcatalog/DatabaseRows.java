@@ -20,6 +20,7 @@ final class DatabaseRows {
     private DatabaseRows() {}
 
     static void databases(CatalogScan scan) {
+        String locale = scan.catalog().stored().locale().label();
         scan.add()
                 .set("oid", CatalogOids.DATABASE)
                 .set("datname", PgCatalog.DATABASE)
@@ -29,8 +30,8 @@ final class DatabaseRows {
                 .set("datallowconn", true)
                 .set("datconnlimit", -1)
                 .set("dattablespace", CatalogOids.DEFAULT_TABLESPACE)
-                .set("datcollate", "C")
-                .set("datctype", "C");
+                .set("datcollate", locale)
+                .set("datctype", locale);
     }
 
     static void namespaces(CatalogScan scan) {

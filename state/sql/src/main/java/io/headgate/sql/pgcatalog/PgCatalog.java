@@ -7,6 +7,7 @@ import io.headgate.sql.catalog.ColumnDefinition;
 import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.catalog.ViewDefinition;
 import io.headgate.sql.error.SqlException;
+import io.headgate.sql.logical.ImplicitCollation;
 import io.headgate.sql.type.DataType;
 import io.headgate.sql.type.Types;
 import io.headgate.sql.value.FactTable;
@@ -119,9 +120,11 @@ public final class PgCatalog {
     private static CatalogRelation relation(String[] row) {
         int oid = Integer.parseInt(row[0]);
         String name = row[2];
+        boolean isTextC = row[3].equals("r") || !row[1].equals(SchemaCatalog.SYSTEM);
         var columns = new ArrayList<ColumnDefinition>();
         for (String column : row[4].split(" ", -1)) {
-            columns.add(column(columns.size() + 1, column));
+            ColumnDefinition parsed = column(columns.size() + 1, column);
+            columns.add(parsed.withCollatedC(isTextC && ImplicitCollation.isCollatable(parsed.type())));
         }
         String query = QUERIES.getOrDefault(name, StatisticsViews.query(name, columns));
         return query == null

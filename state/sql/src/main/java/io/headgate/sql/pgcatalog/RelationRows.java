@@ -297,7 +297,7 @@ final class RelationRows {
                 .set("attidentity", identity)
                 .set("attgenerated", column.generatedSql() == null ? "" : "s")
                 .set("attislocal", true)
-                .set("attcollation", facts.get("typcollation"));
+                .set("attcollation", column.isCollatedC() ? CatalogOids.C_COLLATION : CatalogFacts.collation(type));
     }
 
     /** Adds the placeholders of dropped columns: pg_dump requires the numbers of a table to have no gaps. */

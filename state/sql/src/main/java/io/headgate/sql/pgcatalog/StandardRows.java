@@ -175,6 +175,9 @@ final class StandardRows {
                         .set("column_name", column.name())
                         .set("ordinal_position", column.number())
                         .set("dtd_identifier", column.number())
+                        .set("collation_catalog", column.isCollatedC() ? PgCatalog.DATABASE : null)
+                        .set("collation_schema", column.isCollatedC() ? SchemaCatalog.SYSTEM : null)
+                        .set("collation_name", column.isCollatedC() ? "C" : null)
                         .set(
                                 isGenerated ? "generation_expression" : "column_default",
                                 scan.printer().columnDefault(relation, column))

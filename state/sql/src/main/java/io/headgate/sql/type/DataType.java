@@ -14,7 +14,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DataType {
     /** A field of a row type, or a column of a result. */
-    public record Field(String name, DataType type, int modifier) {
+    public record Field(String name, DataType type, int modifier, boolean isCollatedC) {
+        public Field(String name, DataType type, int modifier) {
+            this(name, type, modifier, /* isCollatedC= */ false);
+        }
+
         public Field(String name, DataType type) {
             this(name, type, ValueCodec.NO_MODIFIER);
         }

@@ -3,12 +3,14 @@ package io.headgate.sql.differential;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.sql.differential.StatementComparison.Agreement;
+import io.headgate.sql.value.SqlLocale;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -37,8 +39,24 @@ class DifferentialScriptTest {
     @ParameterizedTest
     @MethodSource("scripts")
     void headgateReturnsWhatPostgresReturns(String script) throws IOException {
+        compare(script, SqlLocale.C);
+    }
+
+    @Test
+    void lettersFollowTheLocaleAndTheCollation() throws IOException {
+        compare("locale.sql", SqlLocale.C_UTF8);
+    }
+
+    @ParameterizedTest
+    @MethodSource("scripts")
+    @Tag("exhaustive")
+    void headgateReturnsWhatPostgresReturnsWithUnicodeLetters(String script) throws IOException {
+        compare(script, SqlLocale.C_UTF8);
+    }
+
+    private static void compare(String script, SqlLocale locale) throws IOException {
         var failures = new StringBuilder();
-        try (var pair = new EnginePair()) {
+        try (var pair = new EnginePair(locale)) {
             for (ScriptStep step : PsqlScript.read(DIRECTORY.resolve(script))) {
                 boolean isMarked = step.isMarkedUnsupported();
                 StatementComparison comparison = isMarked ? pair.compareAndRecover(step) : pair.compare(step);

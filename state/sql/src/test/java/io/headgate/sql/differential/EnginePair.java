@@ -3,6 +3,7 @@ package io.headgate.sql.differential;
 import io.headgate.sql.differential.StatementComparison.Agreement;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.session.SqlSession;
+import io.headgate.sql.value.SqlLocale;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -25,10 +26,17 @@ final class EnginePair implements AutoCloseable {
     private static final ScriptStep ROLLBACK = new ScriptStep("ROLLBACK TO differential");
     private static final ScriptStep RELEASE = new ScriptStep("RELEASE differential");
 
-    private final PostgresDatabase postgres = new PostgresDatabase();
-    private final HeadgateDatabase headgate = new HeadgateDatabase();
+    private final PostgresDatabase postgres;
+    private final HeadgateDatabase headgate;
 
-    EnginePair() throws IOException {}
+    EnginePair() throws IOException {
+        this(SqlLocale.C);
+    }
+
+    EnginePair(SqlLocale locale) throws IOException {
+        postgres = new PostgresDatabase(locale);
+        headgate = new HeadgateDatabase(locale);
+    }
 
     /** Starts new sessions in the same databases. */
     void reconnect() throws IOException {

@@ -2,11 +2,13 @@ package io.headgate.sql.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.sql.value.SqlLocale;
 import java.io.IOException;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Compares the matches and groups of generated regular expressions with PostgreSQL's. */
 @Tag("system-sql")
@@ -14,22 +16,25 @@ class GeneratedPatternTest {
     /** PostgreSQL takes seconds to compile some longer patterns, or rejects them as too complex. */
     private static final int MAX_PATTERN_LENGTH = 40;
 
-    @Test
-    void aFewPatternsMatchAsInPostgres() throws IOException {
-        compare(/* seed= */ 1, /* count= */ 500);
+    @ParameterizedTest
+    @EnumSource
+    void aFewPatternsMatchAsInPostgres(SqlLocale locale) throws IOException {
+        compare(locale, /* seed= */ 1, /* count= */ 500);
     }
 
-    @Test
+    @ParameterizedTest
+    @EnumSource
     @Tag("exhaustive")
-    void manyPatternsMatchAsInPostgres() throws IOException {
-        compare(/* seed= */ 2, /* count= */ 10_000);
+    void manyPatternsMatchAsInPostgres(SqlLocale locale) throws IOException {
+        compare(locale, /* seed= */ 2, /* count= */ 10_000);
     }
 
-    private static void compare(long seed, int count) throws IOException {
+    private static void compare(SqlLocale locale, long seed, int count) throws IOException {
         var generator = new PatternGenerator(new Random(seed));
-        try (var pair = new EnginePair()) {
+        try (var pair = new EnginePair(locale)) {
             assertThat(IntStream.range(0, count)
                             .mapToObj(i -> i % 2 == 0 ? generator.structured() : generator.lexical())
+                            .map(example -> locale == SqlLocale.C ? example : generator.withUnicode(example))
                             .filter(example -> example.pattern().length() <= MAX_PATTERN_LENGTH)
                             .map(example -> pair.compare(query(example)))
                             .filter(comparison -> comparison.agreement() != StatementComparison.Agreement.SAME)

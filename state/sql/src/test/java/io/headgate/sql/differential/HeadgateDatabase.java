@@ -10,11 +10,13 @@ import io.headgate.sql.error.SqlState;
 import io.headgate.sql.session.CopyFromClient;
 import io.headgate.sql.session.CopyToClient;
 import io.headgate.sql.session.SqlEngine;
+import io.headgate.sql.session.SqlOptions;
 import io.headgate.sql.session.SqlResult;
 import io.headgate.sql.session.SqlSession;
 import io.headgate.sql.session.SqlStatement;
 import io.headgate.sql.session.SqlUser;
 import io.headgate.sql.type.DataType;
+import io.headgate.sql.value.SqlLocale;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.MemberStore;
 import java.util.ArrayList;
@@ -35,6 +37,10 @@ final class HeadgateDatabase implements AutoCloseable {
     private final SqlEngine engine = new SqlEngine(store, List::of);
     private final ScheduledThreadPoolExecutor watchdog = new ScheduledThreadPoolExecutor(1);
     private SqlSession session = open();
+
+    HeadgateDatabase(SqlLocale locale) {
+        engine.configure(SqlOptions.DEFAULT.withLocale(locale));
+    }
 
     private SqlSession open() {
         SqlSession opened = engine.open(new SqlUser("postgres", /* mayWrite= */ true, /* mayReadAll= */ true));

@@ -1,7 +1,9 @@
 package io.headgate.sql.differential;
 
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -23,6 +25,10 @@ final class PatternGenerator {
     private static final List<String> SYNTAX_FLAGS =
             List.of("", "", "", "b", "b", "e", "x", "bx", "q", "i", "qi", "qn");
 
+    /** Letters that are related by case, most of them irregularly. */
+    private static final List<String> CASE_FAMILIES =
+            List.of("é É", "σ ς Σ", "ǆ ǅ Ǆ", "i I ı İ", "ß ẞ ſ s", "𐐨 𐐀", "ⓐ Ⓐ 中 ٣");
+
     /** The arguments of a regular expression function. */
     record Example(String text, String pattern, String flags) {}
 
@@ -43,6 +49,19 @@ final class PatternGenerator {
     Example lexical() {
         String pattern = several(LEXEMES, 5) + (random.nextInt(8) == 0 ? " " : "") + several(LEXEMES, 3);
         return new Example(several(CHARACTERS, 4) + pattern + "a1-ab", pattern, pick(SYNTAX_FLAGS));
+    }
+
+    /** Replaces the letter A of an example with letters of one family, and spaces with those of Unicode. */
+    Example withUnicode(Example example) {
+        List<String> family = words(pick(CASE_FAMILIES));
+        UnaryOperator<String> replace = text -> Pattern.compile("[aA](?![l:])")
+                .matcher(text)
+                .replaceAll(_ -> pick(family))
+                .replace(" ", pick(List.of(" ", "\u2003", "\u00a0")));
+        return new Example(
+                replace.apply(example.text()),
+                replace.apply(example.pattern()),
+                example.flags() + pick(List.of("", "i")));
     }
 
     private String alternation(int depth) {

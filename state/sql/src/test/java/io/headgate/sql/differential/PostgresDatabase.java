@@ -1,5 +1,6 @@
 package io.headgate.sql.differential;
 
+import io.headgate.sql.value.SqlLocale;
 import io.headgate.testkit.PostgresPeer;
 import java.io.IOException;
 import java.util.UUID;
@@ -10,7 +11,11 @@ final class PostgresDatabase implements AutoCloseable {
     private PostgresSocket session;
 
     PostgresDatabase() throws IOException {
-        administer("CREATE DATABASE " + name + " TEMPLATE template0 ENCODING UTF8 LOCALE 'C'");
+        this(SqlLocale.C);
+    }
+
+    PostgresDatabase(SqlLocale locale) throws IOException {
+        administer("CREATE DATABASE " + name + " TEMPLATE template0 ENCODING UTF8 LOCALE '" + locale.label() + "'");
         session = new PostgresSocket(name);
     }
 

@@ -2,6 +2,7 @@ package io.headgate.sql.bind.algebra;
 
 import io.headgate.sql.logical.Assignment;
 import io.headgate.sql.logical.Expr;
+import io.headgate.sql.logical.ImplicitCollation;
 import io.headgate.sql.logical.LogicalPlan;
 import io.headgate.sql.logical.PlanVariable;
 import io.headgate.sql.type.DataType;
@@ -38,7 +39,10 @@ public record BoundQuery(LogicalPlan plan, List<Output> outputs) {
     public List<DataType.Field> fields() {
         return outputs.stream()
                 .map(output -> new DataType.Field(
-                        output.name(), output.value().type(), output.value().modifier()))
+                        output.name(),
+                        output.value().type(),
+                        output.value().modifier(),
+                        ImplicitCollation.isC(output.value())))
                 .toList();
     }
 

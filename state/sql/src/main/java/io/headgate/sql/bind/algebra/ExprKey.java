@@ -46,12 +46,19 @@ public record ExprKey(List<Object> tokens) {
                     tokens.add(value == null ? List.of() : comparable(type, value));
                 case Expr.Call call ->
                     Collections.addAll(
-                            tokens, call.function().oid(), call.types().isVariadicArray());
+                            tokens,
+                            call.function().oid(),
+                            call.types().isVariadicArray(),
+                            call.types().isCollatedC());
                 case Expr.Cast cast -> tokens.add(cast.method());
                 case Expr.IsDistinct test ->
                     tokens.add(test.equality().function().oid());
                 case Expr.ArrayTest test ->
-                    Collections.addAll(tokens, test.comparison().function().oid(), test.isAll());
+                    Collections.addAll(
+                            tokens,
+                            test.comparison().function().oid(),
+                            test.isAll(),
+                            test.comparison().types().isCollatedC());
                 case Expr.RowComparison comparison -> tokens.add(comparison.operator());
                 case Expr.Let let -> define(let.variable());
                 case Expr.ArrayMap map -> define(map.element());

@@ -2,9 +2,12 @@ package io.headgate.sql.bind.typing;
 
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
+import io.headgate.sql.function.CallTypes;
+import io.headgate.sql.function.FunctionTable;
+import io.headgate.sql.logical.Expr;
+import io.headgate.sql.logical.ImplicitCollation;
 import io.headgate.sql.syntax.tree.SqlExpression;
 import io.headgate.sql.type.DataType;
-import io.headgate.sql.type.Types;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -12,16 +15,55 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Propagates {@code COLLATE} clauses from operands to results, and rejects different ones in one operation. All
- * supported collations sort alike, so they have no other effect.
+ * supported collations sort alike, so they matter only to functions that classify letters or change their case.
  */
 public final class ExplicitCollations {
     private final IdentityHashMap<SqlExpression, String> collations = new IdentityHashMap<>();
+    private final FunctionTable functions;
 
-    public static boolean isCollatable(DataType type) {
-        DataType element = type.isArray() ? type.element() : type;
-        return element == Types.UNKNOWN
-                || element.category() == CastRules.STRING_CATEGORY
-                || element == Types.PG_NODE_TREE;
+    public ExplicitCollations(FunctionTable functions) {
+        this.functions = functions;
+    }
+
+    /** Returns the bound form of a call or operator, with the collation that its operands name. */
+    public Expr applyTo(SqlExpression written, Expr bound) {
+        if (collations.isEmpty()) {
+            return bound;
+        }
+        return switch (written) {
+            case SqlExpression.Operator _ when bound instanceof Expr.Call call -> collated(call, ofOperands(written));
+            // A cast in the form of a call may return its operand.
+            case SqlExpression.FunctionCall named
+            when bound instanceof Expr.Call call
+                    && call.function().name().equals(named.name().name()) -> collated(call, ofOperands(written));
+            case SqlExpression.QuantifiedArray _
+            when bound instanceof Expr.ArrayTest test ->
+                new Expr.ArrayTest(collated(test.comparison(), ofOperands(written)), test.isAll());
+            case SqlExpression.QuantifiedSubquery test
+            when bound instanceof Expr.Subquery query && query.test() instanceof Expr.Call call ->
+                new Expr.Subquery(
+                        query.kind(), query.plan(), collated(call, of(test.left())), query.type(), query.modifier());
+            default -> bound;
+        };
+    }
+
+    private Expr.Call collated(Expr.Call call, @Nullable String collation) {
+        if (collation == null || !functions.isCollated(call.function())) {
+            return call;
+        }
+        var types = new CallTypes(
+                call.types().arguments(), call.type(), call.types().isVariadicArray(), isC(collation));
+        return new Expr.Call(call.function(), call.body(), call.arguments(), types, call.notation(), call.operator());
+    }
+
+    /** Returns whether a bound expression has the collation C, by a clause or implicitly. */
+    public boolean isC(SqlExpression written, Expr bound) {
+        String collation = of(written);
+        return collation == null ? ImplicitCollation.isC(bound) : isC(collation);
+    }
+
+    private static boolean isC(String collation) {
+        return !collation.equals("default");
     }
 
     /** Derives the collation of an expression. Its operands must have been passed to this method before. */
@@ -30,7 +72,7 @@ public final class ExplicitCollations {
             collations.put(collate, collate.collation().name());
         } else if (!collations.isEmpty()) {
             String collation = ofOperands(expression);
-            if (collation != null && isCollatable(type)) {
+            if (collation != null && ImplicitCollation.isCollatable(type)) {
                 collations.put(expression, collation);
             }
         }
@@ -38,7 +80,7 @@ public final class ExplicitCollations {
 
     /**
      * Checks a result column of a subquery. Its collation is implicit outside, where it could conflict with the
-     * collation {@code C} of a table's column, which the catalog does not record.
+     * collation {@code C} of a table's column, which the catalog may not record.
      */
     public void checkOutput(SqlExpression column) {
         String collation = of(column);

@@ -7,6 +7,7 @@ import io.headgate.sql.function.FunctionBody;
 import io.headgate.sql.function.FunctionSignature;
 import io.headgate.sql.function.FunctionTable;
 import io.headgate.sql.logical.Expr;
+import io.headgate.sql.logical.ImplicitCollation;
 import io.headgate.sql.type.DataType;
 import io.headgate.sql.type.Types;
 import io.headgate.sql.value.ValueCodec;
@@ -79,7 +80,11 @@ public final class FunctionResolver {
         if (isVariadicArray && !passed.getLast().type().isArray()) {
             throw new SqlException(SqlState.DATATYPE_MISMATCH, "VARIADIC argument must be an array");
         }
-        var types = new CallTypes(types(passed), result(function, actual), isVariadicArray);
+        var types = new CallTypes(
+                types(passed),
+                result(function, actual),
+                isVariadicArray,
+                functions.isCollated(function) && ImplicitCollation.isAnyC(passed));
         return new Expr.Call(function, body(function), passed, types, Expr.Notation.FUNCTION, "");
     }
 

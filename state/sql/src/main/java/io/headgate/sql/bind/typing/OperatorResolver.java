@@ -9,6 +9,7 @@ import io.headgate.sql.function.FunctionSignature;
 import io.headgate.sql.function.FunctionTable;
 import io.headgate.sql.function.OperatorSignature;
 import io.headgate.sql.logical.Expr;
+import io.headgate.sql.logical.ImplicitCollation;
 import io.headgate.sql.type.DataType;
 import io.headgate.sql.type.Types;
 import java.util.ArrayList;
@@ -86,7 +87,11 @@ public final class OperatorResolver {
         FunctionBody body = functions
                 .body(function)
                 .orElseThrow(() -> SqlException.unsupported("operator " + describe(name, function.parameters())));
-        var callTypes = new CallTypes(types, CastBuilder.requireSupported(result), /* isVariadicArray= */ false);
+        var callTypes = new CallTypes(
+                types,
+                CastBuilder.requireSupported(result),
+                /* isVariadicArray= */ false,
+                functions.isCollated(function) && ImplicitCollation.isAnyC(operands));
         return new Expr.Call(function, body, operands, callTypes, Expr.Notation.OPERATOR, name);
     }
 

@@ -4,6 +4,7 @@ import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.function.ComparisonOperator;
 import io.headgate.sql.function.json.JsonPathEvaluator.Scope;
+import io.headgate.sql.value.SqlLocale;
 import io.headgate.sql.value.ValueContext;
 import io.headgate.sql.value.json.JsonItem.Kind;
 import io.headgate.sql.value.json.JsonPath.Condition;
@@ -20,6 +21,8 @@ import io.headgate.sql.value.json.JsonbValue;
 import io.headgate.sql.value.json.JsonbValue.JsonbBoolean;
 import io.headgate.sql.value.json.JsonbValue.JsonbNull;
 import io.headgate.sql.value.json.JsonbValue.JsonbString;
+import io.headgate.sql.value.regex.SqlRegex;
+import io.headgate.sql.value.regex.SqlRegexCache;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Function;
@@ -97,9 +100,13 @@ record JsonPathConditions(JsonPathEvaluator evaluator, boolean isStrict, boolean
     }
 
     private Truth matches(JsonbValue item, RegexMatch match) {
-        return item instanceof JsonbString(String text)
-                ? Truth.of(match.regex().matcher(text, context).find(0))
-                : Truth.UNKNOWN;
+        if (!(item instanceof JsonbString(String text))) {
+            return Truth.UNKNOWN;
+        }
+        SqlLocale locale = SqlRegex.dependsOnLocale(match.pattern(), text) ? context.locale() : SqlLocale.C;
+        return Truth.of(SqlRegexCache.SHARED
+                .get(match.pattern(), match.options(), locale)
+                .isFoundIn(text, context));
     }
 
     private Truth holds(Operator operator, JsonbValue left, JsonbValue right) {

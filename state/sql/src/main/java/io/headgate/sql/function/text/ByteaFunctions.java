@@ -10,6 +10,7 @@ import io.headgate.sql.error.SqlState;
 import io.headgate.sql.function.FunctionArguments;
 import io.headgate.sql.function.FunctionTableBuilder;
 import io.headgate.sql.value.text.ByteaFormat;
+import io.headgate.sql.value.text.LocaleCharacters;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.HexFormat;
@@ -80,7 +81,7 @@ final class ByteaFunctions {
 
     private static String encode(byte[] bytes, String format) {
         return TextLimit.checked(
-                switch (LocaleCCase.lower(format)) {
+                switch (LocaleCharacters.C.lower().apply(format)) {
                     case "hex" -> HexFormat.of().formatHex(bytes);
                     case "escape" -> ByteaFormat.escape(bytes, octet -> octet > 0 && octet < 128);
                     case "base64" -> Base64Lines.encode(bytes);
@@ -89,7 +90,7 @@ final class ByteaFunctions {
     }
 
     private static byte[] decode(String text, String format) {
-        return switch (LocaleCCase.lower(format)) {
+        return switch (LocaleCharacters.C.lower().apply(format)) {
             case "hex" -> ByteaFormat.HEX.decode(text);
             case "escape" -> ByteaFormat.ESCAPE.decode(text);
             case "base64" -> Base64Lines.decode(text);

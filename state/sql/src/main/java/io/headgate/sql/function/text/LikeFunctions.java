@@ -30,8 +30,8 @@ final class LikeFunctions {
                 table.function("notlike", type, kind.type()).general(call -> !like(call, kind));
             }
             if (type != BYTEA) {
-                table.operator("~~*", type, TEXT).general(LikeFunctions::ilike);
-                table.operator("!~~*", type, TEXT).general(call -> !ilike(call));
+                table.operator("~~*", type, TEXT).collated().general(LikeFunctions::ilike);
+                table.operator("!~~*", type, TEXT).collated().general(call -> !ilike(call));
             }
         }
         for (StringKind kind : StringKind.values()) {
@@ -54,7 +54,7 @@ final class LikeFunctions {
     }
 
     private static boolean ilike(FunctionArguments call) {
-        return LikeMatcher.matches(LocaleCCase.lower(call.text(0)), LocaleCCase.lower(call.text(1)), call.context());
+        return LikeMatcher.matches(TextEditFunctions.lower(call, 0), TextEditFunctions.lower(call, 1), call.context());
     }
 
     /** Rewrites a pattern so that its escape character is the backslash. */

@@ -3,6 +3,7 @@ package io.headgate.sql.function.text;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.value.text.CodePoints;
+import io.headgate.sql.value.text.LocaleCharacters;
 import io.headgate.sql.value.text.Utf8Text;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -86,7 +87,7 @@ enum PostgresEncoding {
         name.chars()
                 .filter(unit -> unit < 128 && Character.isLetterOrDigit(unit))
                 .forEach(key::appendCodePoint);
-        return LocaleCCase.lower(key.toString());
+        return LocaleCharacters.C.lower().apply(key.toString());
     }
 
     /** Decodes bytes. {@code SQL_ASCII} declares no encoding, so they must be valid in that of the database. */

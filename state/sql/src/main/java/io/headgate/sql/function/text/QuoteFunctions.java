@@ -11,6 +11,7 @@ import io.headgate.sql.function.FunctionTableBuilder;
 import io.headgate.sql.syntax.Identifiers;
 import io.headgate.sql.type.ArrayValue;
 import io.headgate.sql.type.DataType;
+import io.headgate.sql.value.text.LocaleCharacters;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -41,7 +42,7 @@ final class QuoteFunctions {
             int end = isQuoted ? quotedEnd(text, start) : unquotedEnd(text, start);
             String part = isQuoted
                     ? text.substring(start + 1, end - 1).replace("\"\"", "\"")
-                    : LocaleCCase.lower(text.substring(start, end));
+                    : LocaleCharacters.C.lower().apply(text.substring(start, end));
             if (part.isEmpty()) {
                 throw invalid(text);
             }

@@ -10,7 +10,9 @@ import io.headgate.sql.function.FunctionArguments;
 import io.headgate.sql.function.FunctionTableBuilder;
 import io.headgate.sql.type.ArrayValue;
 import io.headgate.sql.type.DataType;
+import io.headgate.sql.value.SqlLocale;
 import io.headgate.sql.value.regex.RegexOptions;
+import io.headgate.sql.value.regex.SqlRegex;
 import io.headgate.sql.value.regex.SqlRegexCache;
 import io.headgate.sql.value.regex.SqlRegexMatcher;
 import io.headgate.sql.value.text.CodePoints;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The operators and functions on regular expressions, including those behind {@code SIMILAR TO}. */
 final class RegexFunctions {
-    private final SqlRegexCache cache = new SqlRegexCache();
+    private final SqlRegexCache cache = SqlRegexCache.SHARED;
 
     private RegexFunctions() {}
 
@@ -48,15 +50,16 @@ final class RegexFunctions {
 
     private static Stream<FunctionTableBuilder.Slot> overloads(FunctionTableBuilder table, String name) {
         return table.overloads(name).stream()
-                .map(each -> table.function(name, each.parameters().toArray(DataType[]::new)));
+                .map(each -> table.function(name, each.parameters().toArray(DataType[]::new))
+                        .collated());
     }
 
     private void registerOperators(FunctionTableBuilder table) {
         for (DataType type : List.of(TEXT, NAME, BPCHAR)) {
-            table.operator("~", type, TEXT).general(call -> isFound(call, RegexOptions.DEFAULT));
-            table.operator("!~", type, TEXT).general(call -> !isFound(call, RegexOptions.DEFAULT));
-            table.operator("~*", type, TEXT).general(call -> isFound(call, RegexOptions.IGNORE_CASE));
-            table.operator("!~*", type, TEXT).general(call -> !isFound(call, RegexOptions.IGNORE_CASE));
+            table.operator("~", type, TEXT).collated().general(call -> isFound(call, RegexOptions.DEFAULT));
+            table.operator("!~", type, TEXT).collated().general(call -> !isFound(call, RegexOptions.DEFAULT));
+            table.operator("~*", type, TEXT).collated().general(call -> isFound(call, RegexOptions.IGNORE_CASE));
+            table.operator("!~*", type, TEXT).collated().general(call -> !isFound(call, RegexOptions.IGNORE_CASE));
         }
     }
 
@@ -67,21 +70,27 @@ final class RegexFunctions {
                 .general(call -> call.isNull(0)
                         ? null
                         : SimilarPattern.toRegex(call.text(0), call.isNull(1) ? "\\" : call.text(1)));
-        table.function("substring", TEXT, TEXT).general(call -> substring(call, call.text(1)));
+        table.function("substring", TEXT, TEXT).collated().general(call -> substring(call, call.text(1)));
         table.function("substring", TEXT, TEXT, TEXT)
+                .collated()
                 .general(call -> substring(call, SimilarPattern.toRegex(call.text(1), call.text(2))));
     }
 
+    private SqlRegex compiled(FunctionArguments call, String pattern, RegexOptions options) {
+        return cache.get(
+                pattern, options, SqlRegex.dependsOnLocale(pattern, call.text(0)) ? call.locale() : SqlLocale.C);
+    }
+
     private boolean isFound(FunctionArguments call, RegexOptions options) {
-        return cache.get(call.text(1), options).isFoundIn(call.text(0), call.context());
+        return compiled(call, call.text(1), options).isFoundIn(call.text(0), call.context());
     }
 
     private SqlRegexMatcher matcher(FunctionArguments call, RegexOptions options) {
-        return cache.get(call.text(1), options).matcher(call.text(0), call.context());
+        return compiled(call, call.text(1), options).matcher(call.text(0), call.context());
     }
 
     private @Nullable String substring(FunctionArguments call, String pattern) {
-        SqlRegexMatcher matcher = cache.get(pattern, RegexOptions.DEFAULT).matcher(call.text(0), call.context());
+        SqlRegexMatcher matcher = compiled(call, pattern, RegexOptions.DEFAULT).matcher(call.text(0), call.context());
         return matcher.find(0) ? matcher.group(Math.min(matcher.groupCount(), 1)) : null;
     }
 

@@ -7,6 +7,7 @@ import io.headgate.sql.function.FunctionArguments;
 import io.headgate.sql.function.FunctionBody;
 import io.headgate.sql.function.FunctionTableBuilder;
 import io.headgate.sql.value.text.CodePoints;
+import io.headgate.sql.value.text.LocaleCharacters;
 import java.util.HashMap;
 import java.util.PrimitiveIterator;
 import java.util.function.BinaryOperator;
@@ -16,9 +17,13 @@ final class TextEditFunctions {
     private TextEditFunctions() {}
 
     static void register(FunctionTableBuilder table) {
-        table.function("lower", TEXT).unary(LocaleCCase::lower);
-        table.function("upper", TEXT).unary(LocaleCCase::upper);
-        table.function("initcap", TEXT).unary(LocaleCCase::initcap);
+        table.function("lower", TEXT).collated().general(call -> lower(call, 0));
+        table.function("upper", TEXT)
+                .collated()
+                .general(call -> characters(call, 0).upper().apply(call.text(0)));
+        table.function("initcap", TEXT)
+                .collated()
+                .general(call -> characters(call, 0).initcap(call.text(0)));
         table.function("reverse", TEXT)
                 .unary((String text) -> new StringBuilder(text).reverse().toString());
         table.function("repeat", TEXT, INT4).binary(TextEditFunctions::repeat);
@@ -88,5 +93,13 @@ final class TextEditFunctions {
             }
         });
         return TextLimit.checked(result.toString());
+    }
+
+    static String lower(FunctionArguments call, int index) {
+        return characters(call, index).lower().apply(call.text(index));
+    }
+
+    private static LocaleCharacters characters(FunctionArguments call, int index) {
+        return LocaleCharacters.isAscii(call.text(index)) ? LocaleCharacters.C : LocaleCharacters.of(call.locale());
     }
 }

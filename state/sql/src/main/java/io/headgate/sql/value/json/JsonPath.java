@@ -1,6 +1,6 @@
 package io.headgate.sql.value.json;
 
-import io.headgate.sql.value.regex.SqlRegex;
+import io.headgate.sql.value.regex.RegexOptions;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -90,7 +90,7 @@ public record JsonPath(boolean isStrict, Term root) {
     public record Existence(Term operand) implements Condition {}
 
     /** {@code like_regex}, with its flags in canonical order. */
-    public record RegexMatch(Term operand, String pattern, String flags, SqlRegex regex) implements Condition {}
+    public record RegexMatch(Term operand, String pattern, String flags, RegexOptions options) implements Condition {}
 
     /** {@code .key}. */
     public record MemberKey(String name) implements Step {}

@@ -5,6 +5,7 @@ import static io.headgate.sql.value.json.JsonPathLexer.syntaxError;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlLimits;
 import io.headgate.sql.error.SqlState;
+import io.headgate.sql.value.SqlLocale;
 import io.headgate.sql.value.json.JsonPath.Anchor;
 import io.headgate.sql.value.json.JsonPath.Calculation;
 import io.headgate.sql.value.json.JsonPath.Chain;
@@ -36,6 +37,7 @@ import io.headgate.sql.value.json.JsonbValue.JsonbString;
 import io.headgate.sql.value.number.NumericValue;
 import io.headgate.sql.value.regex.RegexOptions;
 import io.headgate.sql.value.regex.SqlRegex;
+import io.headgate.sql.value.regex.SqlRegexCache;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -262,10 +264,13 @@ final class JsonPathParser {
                 .mapToObj(Character::toString)
                 .filter(given::contains)
                 .collect(Collectors.joining());
-        return new RegexMatch(operand, pattern, flags, compile(pattern, flags));
+        RegexOptions options = regexOptions(flags);
+        // An invalid pattern is an error of the path, even if it is never evaluated.
+        SqlRegex _ = SqlRegexCache.SHARED.get(pattern, options, SqlLocale.C);
+        return new RegexMatch(operand, pattern, flags, options);
     }
 
-    private static SqlRegex compile(String pattern, String flags) {
+    private static RegexOptions regexOptions(String flags) {
         boolean isLiteral = flags.contains("q");
         if (flags.contains("x") && !isLiteral) {
             throw SqlException.unsupported("the flag \"x\" of like_regex");
@@ -273,7 +278,7 @@ final class JsonPathParser {
         // XQuery's two flags for newlines, in the letters of PostgreSQL's regular expressions.
         char newlines = flags.contains("m") ? (flags.contains("s") ? 'w' : 'n') : (flags.contains("s") ? 's' : 'p');
         RegexOptions base = flags.contains("i") ? RegexOptions.IGNORE_CASE : RegexOptions.DEFAULT;
-        return SqlRegex.compile(pattern, base.with(isLiteral ? 'q' : newlines).orElseThrow());
+        return base.with(isLiteral ? 'q' : newlines).orElseThrow();
     }
 
     private Term value(Term term) {

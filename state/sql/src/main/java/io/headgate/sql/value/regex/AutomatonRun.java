@@ -175,7 +175,7 @@ final class AutomatonRun {
 
     private boolean holds(PatternNode.Constraint constraint) {
         return switch (constraint) {
-            case PatternNode.Anchor anchor -> anchor.holds(text, position);
+            case PatternNode.Anchor anchor -> anchor.holds(text, position, regex.locale.word());
             case PatternNode.Lookaround each ->
                 lookaroundMatches.get(each.number()).get(position) != each.isNegated();
         };

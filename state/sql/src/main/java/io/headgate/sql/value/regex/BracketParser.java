@@ -1,18 +1,21 @@
 package io.headgate.sql.value.regex;
 
 import io.headgate.sql.error.SqlException;
+import io.headgate.sql.value.text.CodePointSet;
 import java.util.Optional;
 
 /** Parses one bracket expression, such as {@code [^a-z[:digit:]]}. */
 final class BracketParser {
     private final PatternScanner in;
     private final RegexOptions options;
+    private final PatternCharacters characters;
     private final int groupCount;
     private final CodePointSet.Builder members = new CodePointSet.Builder();
 
-    BracketParser(PatternScanner in, RegexOptions options, int groupCount) {
+    BracketParser(PatternScanner in, RegexOptions options, PatternCharacters characters, int groupCount) {
         this.in = in;
         this.options = options;
+        this.characters = characters;
         this.groupCount = groupCount;
     }
 
@@ -29,7 +32,7 @@ final class BracketParser {
         if (isNegated && options.stopsAtNewline()) {
             members.add('\n', '\n');
         }
-        CodePointSet set = options.ignoresCase() ? members.build().withBothCases() : members.build();
+        CodePointSet set = members.build();
         return isNegated ? set.complement() : set;
     }
 
@@ -39,7 +42,12 @@ final class BracketParser {
             members.add(named.get());
             return;
         }
+        boolean isNamed = in.sees("[.");
         int first = character();
+        if (!isNamed && !seesRangeOperator()) {
+            members.add(characters.single(first));
+            return;
+        }
         int last = first;
         if (seesRangeOperator()) {
             in.next();
@@ -51,7 +59,7 @@ final class BracketParser {
         if (first > last) {
             throw invalidRange();
         }
-        members.add(first, last);
+        characters.addRange(first, last, members);
     }
 
     private boolean seesRangeOperator() {
@@ -60,15 +68,13 @@ final class BracketParser {
 
     private Optional<CodePointSet> characterClass() {
         if (in.accept("[:")) {
-            return Optional.of(PosixNames.characterClass(name(":]")));
+            return Optional.of(characters.named(name(":]")));
         }
         if (in.accept("[=")) {
-            int character = PosixNames.character(name("=]"));
-            return Optional.of(
-                    new CodePointSet.Builder().add(character, character).build());
+            return Optional.of(characters.single(PosixNames.character(name("=]"))));
         }
         int start = in.index();
-        Optional<CodePointSet> shorthand = acceptBackslash() ? in.classEscape() : Optional.empty();
+        Optional<CodePointSet> shorthand = acceptBackslash() ? in.classEscape(characters) : Optional.empty();
         if (shorthand.isEmpty()) {
             in.moveTo(start);
         }

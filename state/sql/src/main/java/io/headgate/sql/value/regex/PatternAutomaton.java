@@ -1,6 +1,7 @@
 package io.headgate.sql.value.regex;
 
 import io.headgate.sql.value.regex.PatternNode.Constraint;
+import io.headgate.sql.value.text.CodePointSet;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;

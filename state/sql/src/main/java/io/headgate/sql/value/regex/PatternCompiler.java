@@ -8,6 +8,7 @@ import io.headgate.sql.value.regex.PatternNode.Group;
 import io.headgate.sql.value.regex.PatternNode.OneOf;
 import io.headgate.sql.value.regex.PatternNode.Repetition;
 import io.headgate.sql.value.regex.PatternNode.Sequence;
+import io.headgate.sql.value.text.CodePointSet;
 import java.util.ArrayList;
 import java.util.List;
 

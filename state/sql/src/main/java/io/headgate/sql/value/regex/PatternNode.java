@@ -1,5 +1,6 @@
 package io.headgate.sql.value.regex;
 
+import io.headgate.sql.value.text.CodePointSet;
 import java.util.List;
 
 /** The syntax tree of a regular expression. */
@@ -48,21 +49,25 @@ sealed interface PatternNode {
         WORD_BOUNDARY,
         NO_WORD_BOUNDARY;
 
-        boolean holds(String text, int index) {
+        boolean holds(String text, int index, CodePointSet word) {
             return switch (this) {
                 case TEXT_START -> index == 0;
                 case TEXT_END -> index == text.length();
                 case LINE_START -> index == 0 || text.charAt(index - 1) == '\n';
                 case LINE_END -> index == text.length() || text.charAt(index) == '\n';
-                case WORD_START -> !isWord(text, index - 1) && isWord(text, index);
-                case WORD_END -> isWord(text, index - 1) && !isWord(text, index);
-                case WORD_BOUNDARY -> isWord(text, index - 1) != isWord(text, index);
-                case NO_WORD_BOUNDARY -> isWord(text, index - 1) == isWord(text, index);
+                case WORD_START -> !isBefore(word, text, index) && isAt(word, text, index);
+                case WORD_END -> isBefore(word, text, index) && !isAt(word, text, index);
+                case WORD_BOUNDARY -> isBefore(word, text, index) != isAt(word, text, index);
+                case NO_WORD_BOUNDARY -> isBefore(word, text, index) == isAt(word, text, index);
             };
         }
 
-        private static boolean isWord(String text, int index) {
-            return index >= 0 && index < text.length() && PosixNames.WORD.contains(text.charAt(index));
+        private static boolean isBefore(CodePointSet set, String text, int index) {
+            return index > 0 && set.contains(text.codePointBefore(index));
+        }
+
+        private static boolean isAt(CodePointSet set, String text, int index) {
+            return index < text.length() && set.contains(text.codePointAt(index));
         }
     }
 }

@@ -14,6 +14,8 @@ import io.headgate.sql.value.regex.PatternNode.OneOf;
 import io.headgate.sql.value.regex.PatternNode.Repetition;
 import io.headgate.sql.value.regex.PatternNode.Sequence;
 import io.headgate.sql.value.regex.RegexOptions.Flavor;
+import io.headgate.sql.value.text.CodePointSet;
+import io.headgate.sql.value.text.LocaleCharacters;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,12 +32,13 @@ final class PatternParser {
             CodePointSet.ofRanges("\n\n").complement();
 
     /** A parsed pattern. Its options include those that are embedded in it. */
-    record Result(PatternNode root, RegexOptions options, int groupCount, List<Lookaround> lookarounds) {}
+    record Result(PatternNode root, RegexOptions options, int groupCount, List<Lookaround> lookarounds, int setSize) {}
 
     private record Quantifier(int min, int max, Greediness greediness) {}
 
     private final PatternScanner in;
     private final RegexOptions options;
+    private final PatternCharacters characters;
     private final boolean isAdvanced;
     private final boolean isBasic;
     private final Map<Integer, Group> closedGroups = new HashMap<>();
@@ -44,22 +47,23 @@ final class PatternParser {
     private int depth;
     private int lookaroundDepth;
 
-    private PatternParser(PatternScanner in, RegexOptions options) {
+    private PatternParser(PatternScanner in, RegexOptions options, LocaleCharacters locale) {
         this.in = in;
         this.options = options;
+        characters = new PatternCharacters(locale, options.ignoresCase());
         isAdvanced = options.flavor() == Flavor.ADVANCED;
         isBasic = options.flavor() == Flavor.BASIC;
     }
 
-    static Result parse(String pattern, RegexOptions given) {
+    static Result parse(String pattern, RegexOptions given, LocaleCharacters locale) {
         var in = new PatternScanner(pattern);
         RegexOptions options = prefixes(in, given);
-        var parser = new PatternParser(in, options);
+        var parser = new PatternParser(in, options, locale);
         PatternNode root = options.flavor() == Flavor.LITERAL ? parser.literalText() : parser.alternation();
         if (in.peek() != PatternScanner.END) {
             throw unbalanced();
         }
-        return new Result(root, options, parser.groupCount, List.copyOf(parser.lookarounds));
+        return new Result(root, options, parser.groupCount, List.copyOf(parser.lookarounds), parser.characters.size());
     }
 
     /** Applies a director such as {@code ***=}, and embedded options such as {@code (?i)}. */
@@ -157,7 +161,7 @@ final class PatternParser {
         }
         return in.accept("[:>:]]")
                 ? wordEdge(Anchor.WORD_END)
-                : new OneOf(new BracketParser(in, options, groupCount).parse());
+                : new OneOf(new BracketParser(in, options, characters, groupCount).parse());
     }
 
     private PatternNode basicEscape() {
@@ -200,7 +204,7 @@ final class PatternParser {
         if (number.isPresent()) {
             return backReference(number.getAsInt());
         }
-        return in.classEscape().map(OneOf::new).orElseGet(() -> literal(in.characterEscape()));
+        return in.classEscape(characters).map(OneOf::new).orElseGet(() -> literal(in.characterEscape()));
     }
 
     private PatternNode escapedLiteral() {
@@ -211,8 +215,7 @@ final class PatternParser {
     }
 
     private OneOf literal(int character) {
-        CodePointSet set = new CodePointSet.Builder().add(character, character).build();
-        return new OneOf(options.ignoresCase() ? set.withBothCases() : set);
+        return new OneOf(characters.single(character));
     }
 
     private Anchor lineStart() {
@@ -355,7 +358,7 @@ final class PatternParser {
         while (options.isExpanded() && in.peek() != PatternScanner.END) {
             if (in.accept("#")) {
                 in.until("\n");
-            } else if (PosixNames.SPACE.contains(in.peek())) {
+            } else if (characters.isSpace(in.peek())) {
                 in.next();
             } else {
                 return;

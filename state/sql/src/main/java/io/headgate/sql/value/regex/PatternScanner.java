@@ -2,6 +2,7 @@ package io.headgate.sql.value.regex;
 
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
+import io.headgate.sql.value.text.CodePointSet;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -78,12 +79,12 @@ final class PatternScanner {
     }
 
     /** After a backslash, reads a class shorthand such as {@code \d}, if there is one. */
-    Optional<CodePointSet> classEscape() {
+    Optional<CodePointSet> classEscape(PatternCharacters characters) {
         int letter = peek();
         CodePointSet set = switch (letter) {
-            case 'd', 'D' -> PosixNames.DIGIT;
-            case 's', 'S' -> PosixNames.SPACE;
-            case 'w', 'W' -> PosixNames.WORD;
+            case 'd', 'D' -> characters.named("digit");
+            case 's', 'S' -> characters.named("space");
+            case 'w', 'W' -> characters.named("word");
             default -> null;
         };
         if (set == null) {

@@ -3,12 +3,8 @@ package io.headgate.sql.value.regex;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The character classes and character names of the POSIX locale. */
+/** The character names of the POSIX locale. */
 final class PosixNames {
-    static final CodePointSet DIGIT = CodePointSet.ofRanges("09");
-    static final CodePointSet SPACE = CodePointSet.ofRanges("\t\r  ");
-    static final CodePointSet WORD = CodePointSet.ofRanges("09AZ__az");
-
     /** The names of the ASCII characters in order, with synonyms after a slash. A letter is its own name. */
     private static final Map<String, Integer> CHARACTERS = numbered("""
             NUL SOH STX ETX EOT ENQ ACK BEL/alert BS/backspace HT/tab LF/newline VT/vertical-tab FF/form-feed
@@ -22,27 +18,6 @@ final class PosixNames {
             right-brace/right-curly-bracket tilde DEL""");
 
     private PosixNames() {}
-
-    /** Returns the class that {@code [:name:]} stands for. */
-    static CodePointSet characterClass(String name) {
-        return switch (name) {
-            case "alnum" -> CodePointSet.ofRanges("09AZaz");
-            case "alpha" -> CodePointSet.ofRanges("AZaz");
-            case "ascii" -> CodePointSet.ofRanges("\0\177");
-            case "blank" -> CodePointSet.ofRanges("\t\t  ");
-            case "cntrl" -> CodePointSet.ofRanges("\0\037\177\237");
-            case "digit" -> DIGIT;
-            case "graph" -> CodePointSet.ofRanges("!~");
-            case "lower" -> CodePointSet.ofRanges("az");
-            case "print" -> CodePointSet.ofRanges(" ~");
-            case "punct" -> CodePointSet.ofRanges("!/:@[`{~");
-            case "space" -> SPACE;
-            case "upper" -> CodePointSet.ofRanges("AZ");
-            case "word" -> WORD;
-            case "xdigit" -> CodePointSet.ofRanges("09AFaf");
-            default -> throw PatternScanner.invalid("invalid character class");
-        };
-    }
 
     /** Returns the character that {@code [.name.]} stands for. */
     static int character(String name) {

@@ -3,7 +3,10 @@ package io.headgate.sql.value.regex;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlLimits;
 import io.headgate.sql.error.SqlState;
+import io.headgate.sql.value.SqlLocale;
 import io.headgate.sql.value.ValueContext;
+import io.headgate.sql.value.text.CodePointSet;
+import io.headgate.sql.value.text.LocaleCharacters;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +20,7 @@ public final class SqlRegex {
     final PatternAutomaton backward;
     final List<CompiledLookaround> lookarounds;
     final boolean ignoresCase;
+    final LocaleCharacters locale;
 
     /** The characters with which a match can begin after the start of the text; null if it may be empty. */
     final @Nullable CodePointSet firstCharacters;
@@ -25,7 +29,8 @@ public final class SqlRegex {
     private final int groupCount;
     private final int size;
 
-    private SqlRegex(PatternParser.Result pattern) {
+    private SqlRegex(PatternParser.Result pattern, LocaleCharacters locale) {
+        this.locale = locale;
         var automaton = new PatternAutomaton.Builder();
         var compiler = new PatternCompiler(automaton);
         root = compiler.compile(pattern.root());
@@ -38,13 +43,23 @@ public final class SqlRegex {
         firstCharacters = forward.firstCharacters(root).orElse(null);
         groupCount = pattern.groupCount();
         dfa = LazyDfa.of(forward, root).orElse(null);
-        size = automaton.size() + (dfa == null ? 0 : LazyDfa.SIZE);
+        size = automaton.size() + pattern.setSize() + (dfa == null ? 0 : LazyDfa.SIZE);
     }
 
     /** Compiles a pattern, or throws {@code 2201B} if it is invalid and class {@code 54} if it exceeds a limit. */
-    public static SqlRegex compile(String pattern, RegexOptions options) {
+    public static SqlRegex compile(String pattern, RegexOptions options, SqlLocale locale) {
         checkSize(pattern.length());
-        return new SqlRegex(PatternParser.parse(pattern, options));
+        LocaleCharacters characters = LocaleCharacters.of(locale);
+        return new SqlRegex(PatternParser.parse(pattern, options, characters), characters);
+    }
+
+    /** Returns whether the matches of a pattern in a text may differ between locales. */
+    public static boolean dependsOnLocale(String pattern, String text) {
+        return !LocaleCharacters.isAscii(text)
+                || !LocaleCharacters.isAscii(pattern)
+                || pattern.contains("\\u")
+                || pattern.contains("\\U")
+                || pattern.contains("\\x");
     }
 
     /** Returns whether a text has a match. Faster than finding it. */

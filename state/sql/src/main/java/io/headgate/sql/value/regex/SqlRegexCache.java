@@ -1,6 +1,7 @@
 package io.headgate.sql.value.regex;
 
 import io.headgate.sql.error.SqlLimits;
+import io.headgate.sql.value.SqlLocale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -11,18 +12,21 @@ public final class SqlRegexCache {
      */
     private static final int CAPACITY = 2 * SqlLimits.MAX_REGEX_SIZE;
 
-    private record Key(String pattern, RegexOptions options) {}
+    /** The cache of all sessions. */
+    public static final SqlRegexCache SHARED = new SqlRegexCache();
+
+    private record Key(String pattern, RegexOptions options, SqlLocale locale) {}
 
     private final Map<Key, SqlRegex> compiled = new ConcurrentHashMap<>();
 
     /** Guarded by this object, as are changes of the map. */
     private int weight;
 
-    public SqlRegex get(String pattern, RegexOptions options) {
-        var key = new Key(pattern, options);
+    public SqlRegex get(String pattern, RegexOptions options, SqlLocale locale) {
+        var key = new Key(pattern, options, locale);
         SqlRegex regex = compiled.get(key);
         if (regex == null) {
-            regex = SqlRegex.compile(pattern, options);
+            regex = SqlRegex.compile(pattern, options, locale);
             add(key, regex);
         }
         return regex;

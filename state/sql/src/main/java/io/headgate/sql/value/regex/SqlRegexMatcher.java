@@ -4,6 +4,7 @@ import static io.headgate.sql.value.regex.AutomatonRun.NONE;
 
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.value.ValueContext;
+import io.headgate.sql.value.text.CodePointSet;
 import org.jspecify.annotations.Nullable;
 
 /** Searches one text for a regular expression. Positions are indexes of UTF-16 units. Confined to one thread. */

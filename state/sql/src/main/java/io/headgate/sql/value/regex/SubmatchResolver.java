@@ -189,16 +189,16 @@ final class SubmatchResolver {
         if ((end - start) % length != 0 || count < copies.min() || count > copies.max()) {
             return false;
         }
-        for (int i = 0; i < end - start; i++) {
-            if (fold(text.charAt(start + i)) != fold(text.charAt(original + i % length))) {
+        for (int i = 0; i < end - start; i += Character.charCount(text.codePointAt(start + i))) {
+            if (fold(text.codePointAt(start + i)) != fold(text.codePointAt(original + i % length))) {
                 return false;
             }
         }
         return true;
     }
 
-    private char fold(char unit) {
-        return regex.ignoresCase && unit < 128 ? Character.toLowerCase(unit) : unit;
+    private int fold(int character) {
+        return regex.ignoresCase ? regex.locale.lower().apply(character) : character;
     }
 
     private void unsetGroups(PatternPart part) {

@@ -1,11 +1,12 @@
 /**
- * PostgreSQL's regular expressions, for locale C.
+ * PostgreSQL's regular expressions.
  *
  * <p>{@code java.util.regex} cannot stand in: it returns the first match that backtracking finds, whereas PostgreSQL
  * returns the longest or the shortest one, and it takes exponential time on some patterns.
  *
  * <pre>{@code
- * SqlRegexMatcher matcher = SqlRegex.compile("(a|ab)(c|bcd)", RegexOptions.DEFAULT).matcher("abcd", context);
+ * SqlRegex regex = SqlRegex.compile("(a|ab)(c|bcd)", RegexOptions.DEFAULT, SqlLocale.C);
+ * SqlRegexMatcher matcher = regex.matcher("abcd", context);
  * if (matcher.find(0)) {
  *     String first = matcher.group(1);
  * }

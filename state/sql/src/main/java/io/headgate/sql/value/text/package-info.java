@@ -1,5 +1,5 @@
 /**
- * Values of the character types, bytea, bit strings and uuid, as in a UTF8 database with locale C.
+ * Values of the character types, bytea, bit strings and uuid, as in a UTF8 database with locale C or C.UTF-8.
  *
  * <p>Text is a {@link String} without NUL or unpaired surrogates. Bytes from outside become text through {@link
  * io.headgate.sql.value.text.Utf8Text}, which enforces that. Lengths, positions and order are those of code points, not

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlLimits;
 import io.headgate.sql.error.SqlState;
+import io.headgate.sql.value.SqlLocale;
 import io.headgate.sql.value.TestValueContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,17 +68,17 @@ class SqlRegexTest {
     @Test
     void theCacheKeepsAnExpressionUntilItIsFull() {
         var cache = new SqlRegexCache();
-        SqlRegex first = cache.get("a", RegexOptions.DEFAULT);
-        assertThat(cache.get("a", RegexOptions.DEFAULT)).isSameAs(first);
-        assertThat(cache.get("a", RegexOptions.IGNORE_CASE)).isNotSameAs(first);
+        SqlRegex first = cache.get("a", RegexOptions.DEFAULT, SqlLocale.C);
+        assertThat(cache.get("a", RegexOptions.DEFAULT, SqlLocale.C)).isSameAs(first);
+        assertThat(cache.get("a", RegexOptions.IGNORE_CASE, SqlLocale.C)).isNotSameAs(first);
         for (int i = 0; i < 3; i++) {
-            cache.get("(?#" + "-".repeat(200_000) + ")" + i, RegexOptions.DEFAULT);
+            cache.get("(?#" + "-".repeat(200_000) + ")" + i, RegexOptions.DEFAULT, SqlLocale.C);
         }
-        assertThat(cache.get("a", RegexOptions.DEFAULT)).isNotSameAs(first);
+        assertThat(cache.get("a", RegexOptions.DEFAULT, SqlLocale.C)).isNotSameAs(first);
     }
 
     private static SqlRegex compile(String pattern) {
-        return SqlRegex.compile(pattern, RegexOptions.DEFAULT);
+        return SqlRegex.compile(pattern, RegexOptions.DEFAULT, SqlLocale.C);
     }
 
     private static void assertFails(SqlState state, Runnable action) {

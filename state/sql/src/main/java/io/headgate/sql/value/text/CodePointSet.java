@@ -1,4 +1,4 @@
-package io.headgate.sql.value.regex;
+package io.headgate.sql.value.text;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -6,8 +6,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /** An immutable set of code points. */
-final class CodePointSet {
-    static final CodePointSet ALL = new Builder().add(0, Integer.MAX_VALUE - 1).build();
+public final class CodePointSet {
+    public static final CodePointSet ALL =
+            new Builder().add(0, Integer.MAX_VALUE - 1).build();
 
     /** The ascending code points at which membership changes, starting with the first member. */
     private final int[] boundaries;
@@ -30,7 +31,7 @@ final class CodePointSet {
     }
 
     /** Returns the set of inclusive ranges, each written as two characters. */
-    static CodePointSet ofRanges(String pairs) {
+    public static CodePointSet ofRanges(String pairs) {
         var builder = new Builder();
         for (int i = 0; i < pairs.length(); i += 2) {
             builder.add(pairs.charAt(i), pairs.charAt(i + 1));
@@ -38,7 +39,7 @@ final class CodePointSet {
         return builder.build();
     }
 
-    boolean contains(int codePoint) {
+    public boolean contains(int codePoint) {
         if (codePoint < 128) {
             return ((codePoint < Long.SIZE ? lowAscii : highAscii) >>> codePoint & 1) != 0;
         }
@@ -46,11 +47,11 @@ final class CodePointSet {
         return (found < 0 ? ~found : found + 1) % 2 == 1;
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return boundaries.length == 0;
     }
 
-    CodePointSet complement() {
+    public CodePointSet complement() {
         var builder = new Builder();
         int first = 0;
         for (int i = 0; i < boundaries.length; i += 2) {
@@ -60,39 +61,39 @@ final class CodePointSet {
         return builder.add(first, Integer.MAX_VALUE - 1).build();
     }
 
-    /** Adds the other case of each letter. Locale C has only the ASCII letters. */
-    CodePointSet withBothCases() {
-        var builder = new Builder().add(this);
-        for (int upper = 'A'; upper <= 'Z'; upper++) {
-            int lower = Character.toLowerCase(upper);
-            if (contains(upper) || contains(lower)) {
-                builder.add(upper, upper).add(lower, lower);
-            }
-        }
-        return builder.build();
+    public int rangeCount() {
+        return boundaries.length / 2;
+    }
+
+    CodePointSet union(CodePointSet other) {
+        return new Builder().add(this).add(other).build();
+    }
+
+    CodePointSet without(CodePointSet other) {
+        return complement().union(other).complement();
     }
 
     /** Collects ranges in any order. */
-    static final class Builder {
+    public static final class Builder {
         private record Range(int first, int last) {}
 
         private final List<Range> ranges = new ArrayList<>();
 
-        Builder add(int first, int last) {
+        public Builder add(int first, int last) {
             if (first <= last) {
                 ranges.add(new Range(first, last));
             }
             return this;
         }
 
-        Builder add(CodePointSet set) {
+        public Builder add(CodePointSet set) {
             for (int i = 0; i < set.boundaries.length; i += 2) {
                 add(set.boundaries[i], set.boundaries[i + 1] - 1);
             }
             return this;
         }
 
-        CodePointSet build() {
+        public CodePointSet build() {
             ranges.sort(Comparator.comparingInt(Range::first));
             var boundaries = new int[2 * ranges.size()];
             int count = 0;
