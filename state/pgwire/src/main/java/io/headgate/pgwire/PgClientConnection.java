@@ -16,15 +16,18 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.Socket;
+import java.net.SocketOption;
 import java.net.SocketTimeoutException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
+import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +44,18 @@ final class PgClientConnection implements Runnable {
 
     /** The time for a client to read a response, whose query holds memory meanwhile. */
     static final Duration WRITE_TIMEOUT = Duration.ofMinutes(1);
+
+    /** The probes end a silent connection after {@link PgWireServer#SILENCE_TIMEOUT}; Linux's default is two hours. */
+    private static final Map<SocketOption<Integer>, Integer> KEEPALIVE = Map.of(
+            ExtendedSocketOptions.TCP_KEEPIDLE,
+            30,
+            ExtendedSocketOptions.TCP_KEEPINTERVAL,
+            10,
+            ExtendedSocketOptions.TCP_KEEPCOUNT,
+            3);
+
+    /** Replaces {@link #WRITE_TIMEOUT} for a connection that is ending, whose session still holds its locks. */
+    private static final Duration LAST_WRITE_TIMEOUT = Duration.ofSeconds(1);
 
     private static final int READ_BYTES = 8 << 10;
 
@@ -97,8 +112,13 @@ final class PgClientConnection implements Runnable {
     /** Closes the connection if a timeout has expired. */
     void closeIfLate(long nowNanos) {
         Deadline current = deadline;
-        if (current != null && current.atNanos - nowNanos <= 0) {
+        boolean isEnding = ending != null;
+        long earlyNanos = isEnding ? WRITE_TIMEOUT.minus(LAST_WRITE_TIMEOUT).toNanos() : 0;
+        if (current != null && current.atNanos - nowNanos <= earlyNanos) {
             close();
+        } else if (isEnding) {
+            // A statement that was about to start has discarded the first cancellation.
+            cancel();
         }
     }
 
@@ -137,6 +157,11 @@ final class PgClientConnection implements Runnable {
     private void serve() throws IOException {
         socket.setTcpNoDelay(true);
         socket.setKeepAlive(true);
+        for (Map.Entry<SocketOption<Integer>, Integer> option : KEEPALIVE.entrySet()) {
+            if (socket.supportedOptions().contains(option.getKey())) {
+                socket.setOption(option.getKey(), option.getValue());
+            }
+        }
         try {
             if (handshake() instanceof Step.Admit admit) {
                 serveQueries(admit);

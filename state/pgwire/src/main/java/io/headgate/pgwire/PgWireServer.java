@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
@@ -30,6 +31,15 @@ public final class PgWireServer implements AutoCloseable {
     /** Concurrent connections that have not authenticated. */
     static final int MAX_UNAUTHENTICATED = 100;
 
+    /**
+     * The time after which a client whose host does not respond is disconnected. Keepalive probes cover idle
+     * connections. For unacknowledged data, the listening socket needs this as its {@code TCP_USER_TIMEOUT}.
+     */
+    public static final Duration SILENCE_TIMEOUT = Duration.ofMinutes(1);
+
+    /** The longest wait for sessions to release their locks, which needs the store. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
+
     /** How often timeouts are checked. */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
@@ -43,7 +53,7 @@ public final class PgWireServer implements AutoCloseable {
     /** All connections, by their keys' {@code process}; the oldest first. */
     private final ConcurrentSkipListMap<Integer, PgClientConnection> connections = new ConcurrentSkipListMap<>();
 
-    /** The authenticated connections. Additions hold its monitor. */
+    /** The authenticated connections. Changes hold its monitor. */
     private final Set<PgClientConnection> admitted = ConcurrentHashMap.newKeySet();
 
     private volatile Settings settings;
@@ -189,7 +199,10 @@ public final class PgWireServer implements AutoCloseable {
 
     void remove(PgClientConnection connection) {
         connections.remove(connection.key().process(), connection);
-        admitted.remove(connection);
+        synchronized (admitted) {
+            admitted.remove(connection);
+            admitted.notifyAll();
+        }
     }
 
     /** Stops accepting connections, and keeps serving the open ones. */
@@ -202,11 +215,25 @@ public final class PgWireServer implements AutoCloseable {
         }
     }
 
-    /** Cancels running statements, and ends all connections with a shutdown error. */
+    /** Ends all connections with a shutdown error, and waits a short time for their sessions to close. */
     @Override
     public void close() {
         stopAccepting();
         var error = new SqlException(SqlState.CANNOT_CONNECT_NOW, "the node is shutting down");
         connections.values().forEach(connection -> connection.end(error));
+        try {
+            awaitSessions();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void awaitSessions() throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
+        synchronized (admitted) {
+            while (!admitted.isEmpty() && deadlineNanos - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(admitted, deadlineNanos - System.nanoTime());
+            }
+        }
     }
 }

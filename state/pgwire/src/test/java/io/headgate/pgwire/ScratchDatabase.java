@@ -43,16 +43,20 @@ record ScratchDatabase(int port, String name, Cleanup cleanup) implements AutoCl
     static ScratchDatabase inHeadgate() throws IOException {
         var member = new EphemeralMember();
         var engine = new SqlEngine(new MemberStore(member, Duration.ofSeconds(30)), List::of);
-        var server = new PgWireServer(
+        var server = serve(engine);
+        return new ScratchDatabase(server.address().getPort(), "headgate", () -> {
+            server.close();
+            member.close();
+        });
+    }
+
+    static PgWireServer serve(SqlEngine engine) throws IOException {
+        return new PgWireServer(
                 new ServerSocket(0, MAX_CONNECTIONS, InetAddress.getLoopbackAddress()),
                 new Settings(MAX_CONNECTIONS, null, false),
                 login -> new AuthResult.Admitted(client -> engine.open(new SqlUser(login.user(), true, true), client)),
                 /* node= */ 1,
                 _ -> {});
-        return new ScratchDatabase(server.address().getPort(), "headgate", () -> {
-            server.close();
-            member.close();
-        });
     }
 
     static ScratchDatabase inPostgres(int port) throws SQLException {

@@ -1,6 +1,9 @@
 package io.headgate.handover;
 
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -10,6 +13,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -32,6 +36,8 @@ public final class InheritedSockets implements AutoCloseable {
     private static final int DATAGRAMS = 2; // SOCK_DGRAM
     private static final int CLOSE_ON_EXEC = 0x80000; // O_CLOEXEC
 
+    private static final int IPPROTO_TCP = 6;
+    private static final int TCP_USER_TIMEOUT = 18;
     private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
 
     /** How clients reach a socket. */
@@ -231,6 +237,24 @@ public final class InheritedSockets implements AutoCloseable {
             throw new IOException(replaced + ": not found among the sockets of this process");
         } finally {
             Linux.close(by);
+        }
+    }
+
+    /**
+     * Sets {@code TCP_USER_TIMEOUT}, which the JDK lacks, for the connections that a listening socket of this process
+     * accepts from now on. Has no effect without {@code /proc}.
+     */
+    public static void setUserTimeout(InetSocketAddress listening, Duration timeout) throws IOException {
+        if (!Files.isDirectory(DESCRIPTORS)) {
+            return;
+        }
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment millis = arena.allocateFrom(ValueLayout.JAVA_INT, Math.toIntExact(timeout.toMillis()));
+            for (Bound own : allOfThisProcess()) {
+                if (own.serves(Kind.TCP, listening)) {
+                    Linux.SET_OPTION.call(own.descriptor, IPPROTO_TCP, TCP_USER_TIMEOUT, millis, Integer.BYTES);
+                }
+            }
         }
     }
 
