@@ -14,6 +14,9 @@ import io.headgate.store.Store;
 import io.headgate.store.Transaction;
 import io.headgate.store.Unavailable;
 import io.headgate.store.WatchRequest;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -362,13 +365,34 @@ public final class ConfigRepository {
             if (made.number() % limits.forgottenAtOnce() == 0) {
                 new RevisionPruner(store, reader, limits).prune(made);
                 // Watchers and transactions that have just begun still need the recent history.
-                long past = storeRevisionOf(made.number() - limits.forgottenAtOnce() + 1);
+                var compactor = new StoreCompactor(store);
+                long past = storeRevisionOf(olderBy(compactor.sqlRetention(), made));
                 if (past > 0) {
-                    new StoreCompactor(store).compact(past);
+                    compactor.compact(past);
                 }
             }
         } catch (Unavailable | AbortedException | RefusedException _) {
             // The commit has succeeded regardless. The store may also deny compaction, or have compacted already.
         }
+    }
+
+    /** Returns the number of the last pruning cycle's first revision, or an earlier one's with that age; 0 for none. */
+    private long olderBy(Duration age, ConfigRevision newest) {
+        long number = newest.number() - limits.forgottenAtOnce() + 1;
+        if (age.isZero()) {
+            return number;
+        }
+        try {
+            Instant limit = Instant.parse(newest.time()).minus(age);
+            for (; number > 0; number -= limits.forgottenAtOnce()) {
+                Optional<StoredRevision> stored = reader.stored(number);
+                if (stored.isEmpty() || Instant.parse(stored.get().time()).isBefore(limit)) {
+                    return number;
+                }
+            }
+        } catch (DateTimeParseException _) {
+            // The age is unknown, so the history stays.
+        }
+        return 0;
     }
 }

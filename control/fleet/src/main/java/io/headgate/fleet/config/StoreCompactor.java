@@ -4,6 +4,7 @@ import io.headgate.store.Bytes;
 import io.headgate.store.KeyRange;
 import io.headgate.store.Store;
 import io.headgate.store.Unavailable;
+import java.time.Duration;
 import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,10 +20,29 @@ public final class StoreCompactor {
     private static final KeyRange AFTER_OURS =
             new KeyRange(Objects.requireNonNull(ConfigStoreKeys.HEADGATE.to()), null);
 
+    /** Exists once SQL has created an object. */
+    private static final Bytes SQL_CATALOG = Bytes.of("/headgate/sql/catalog");
+
+    /** The retention that is recommended for SQL, and well above the five minutes that a query may take. */
+    private static final Duration SQL_HISTORY = Duration.ofMinutes(30);
+
     private final Store store;
 
     public StoreCompactor(Store store) {
         this.store = store;
+    }
+
+    /** Returns the history that callers must leave for running SQL statements; zero if there are no SQL tables. */
+    public Duration sqlRetention() {
+        try {
+            return store.get(SQL_CATALOG).isPresent() ? SQL_HISTORY : Duration.ZERO;
+        } catch (Unavailable failed) {
+            if (failed.reason() != Unavailable.Reason.DENIED) {
+                throw failed;
+            }
+            // This user cannot compact either.
+            return Duration.ZERO;
+        }
     }
 
     /**

@@ -21,6 +21,8 @@ sealed interface StoredRevision {
 
     String id();
 
+    String time();
+
     /** Returns the latest revision, up to this one, that has a full object list; 0 for the empty revision. */
     long base();
 
@@ -57,6 +59,11 @@ sealed interface StoredRevision {
         @Override
         public String id() {
             return revision.id();
+        }
+
+        @Override
+        public String time() {
+            return revision.time();
         }
 
         @Override

@@ -240,6 +240,18 @@ class ConfigRepositoryTest {
     }
 
     @Test
+    void theRecentHistoryOfSqlTablesIsKept() {
+        store.put(Bytes.of("/headgate/sql/catalog"), Bytes.of("tables"));
+        var shared = new ConfigRepository(store, LITTLE);
+        for (int i = 1; i <= 12; i++) {
+            var change = new Difference(new TreeMap<>(Map.of(pool(1), "text " + i)), Set.of());
+            String time = i <= 9 ? "2027-01-01T10:00:00Z" : "2027-01-01T10:31:00Z";
+            shared.collectGarbage(shared.commit(time, "me", "why", _ -> change));
+            assertThat(member.keyspace().compactedRevision()).isEqualTo(i < 12 ? -1 : shared.storeRevisionOf(7));
+        }
+    }
+
+    @Test
     void theHistoryOfOthersIsLeftAlone() {
         for (String key : List.of("mine", "/headgate0", "/apps/shop")) {
             store.delete(KeyRange.ALL);

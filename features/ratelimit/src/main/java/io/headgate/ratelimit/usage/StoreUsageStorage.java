@@ -45,7 +45,7 @@ final class StoreUsageStorage implements UsageStorage {
 
     static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private record Mark(long revision, long atNanos) {}
+    private record Mark(long revision, long atNanos, long retentionNanos) {}
 
     private final StoreAddress address;
     private final TaskSupervisor tasks;
@@ -174,9 +174,14 @@ final class StoreUsageStorage implements UsageStorage {
     public void reclaim(long nowNanos) throws IOException {
         Mark due = mark;
         if (due == null && writtenBytes.get() >= COMPACTION_BYTES) {
-            mark = new Mark(call(store -> store.begin(IsolationLevel.STRICT).startedAt()), nowNanos);
+            mark = new Mark(call(store -> store.begin(IsolationLevel.STRICT).startedAt()), nowNanos, RETENTION_NANOS);
             writtenBytes.set(0);
-        } else if (due != null && nowNanos - due.atNanos() >= RETENTION_NANOS) {
+        } else if (due != null && nowNanos - due.atNanos() >= due.retentionNanos()) {
+            Duration forSql = call(store -> new StoreCompactor(store).sqlRetention());
+            if (nowNanos - due.atNanos() < forSql.toNanos()) {
+                mark = new Mark(due.revision(), due.atNanos(), forSql.toNanos());
+                return;
+            }
             mark = null;
             try {
                 new StoreCompactor(store()).compact(due.revision());
