@@ -27,6 +27,7 @@ import io.headgate.node.dns.DnsNode;
 import io.headgate.node.kernel.KernelListeners;
 import io.headgate.node.sites.SitesComponent;
 import io.headgate.node.sql.SqlListener;
+import io.headgate.node.sql.SqlProblems;
 import io.headgate.node.stats.StatsComponent;
 import io.headgate.node.tables.NodeTables;
 import io.headgate.proxy.Proxy;
@@ -36,6 +37,7 @@ import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.ratelimit.node.QuotaComponent;
 import io.headgate.ratelimit.node.RateLimitComponent;
 import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -104,8 +106,12 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             components.add(new StatsComponent(proxy));
             kernel = components.add(new KernelListeners(context.file(), proxy.health(), events));
             tables = components.add(new NodeTables(context, this::admin, delivery::tables));
-            sql = components.add(
-                    new SqlListener(context.name(), tables::cancel, tables::engine, events, context.tasks()));
+            var sqlProblems = new SqlProblems(
+                    tables.store(),
+                    tables.keepsAllHistory(),
+                    problem -> events.publish(NodeEvent.Kind.PROBLEM, problem));
+            sql = components.add(new SqlListener(
+                    context.name(), tables::cancel, tables::engine, sqlProblems, events, context.tasks()));
             var console = components.add(new ConsoleComponent(context, tables, this::admin, cluster != null));
             admin = components.add(new NodeAdmin(context, components, console, InstantSource.system()));
             components.add(new ConfigApi(context));

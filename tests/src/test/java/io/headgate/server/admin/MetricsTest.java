@@ -206,7 +206,9 @@ final class MetricsTest {
                                 1,
                                 4,
                                 "serializable",
-                                "statement-snapshots"));
+                                "statement-snapshots",
+                                "C",
+                                List.of()));
             }
         });
         node.apply(TWO_POOLS.replace("hosts:\n", "hosts:\n" + MANAGED_HOST), RunningNode.ANY_PORT);

@@ -67,6 +67,18 @@ class NodeFileTest {
     }
 
     @Test
+    void sqlOnAMemberWithoutAutoCompactionIsAWarning() throws IOException {
+        String text = """
+                node: { name: a }
+                member: { client: "http://127.0.0.1:1", peer: "http://127.0.0.1:2", auto-compaction-retention: %s }
+                store: {}
+                sql: { bind: "127.0.0.1:3" }
+                """;
+        assertThat(warnings(text.formatted("0"))).singleElement().asString().contains("auto-compaction is off");
+        assertThat(warnings(text.formatted("30m"))).isEmpty();
+    }
+
+    @Test
     void aConfigurationIsNone() throws IOException {
         assertThat(NodeFile.read(Path.of("../docs/examples/front.yaml"))).isEmpty();
         assertThat(read("hosts: { store.example.com: {} }")).isEmpty();

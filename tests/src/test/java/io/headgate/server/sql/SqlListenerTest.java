@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.configuration.model.AdminConfig.Token;
 import io.headgate.node.sql.SqlListener;
+import io.headgate.node.sql.SqlProblems;
 import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.server.SelfSignedCertificate;
 import io.headgate.server.testing.RunningNode;
@@ -42,7 +43,13 @@ final class SqlListenerTest {
     private final EphemeralMember member = new EphemeralMember();
     private final EventLog events = new EventLog(InstantSource.system());
     private final SqlEngine engine = new SqlEngine(new MemberStore(member, Duration.ofSeconds(30)), List::of);
-    private final SqlListener place = new SqlListener("edge-1", _ -> false, () -> engine, events, new TaskSupervisor());
+    private final SqlListener place = new SqlListener(
+            "edge-1",
+            _ -> false,
+            () -> engine,
+            new SqlProblems(null, /* keepsAllHistory= */ false, _ -> {}),
+            events,
+            new TaskSupervisor());
 
     @AfterEach
     void end() {

@@ -110,6 +110,15 @@ final class FleetAttention {
                     Href.to("configuration"),
                     RunbookSection.KUBERNETES);
         }
+        for (String problem : status.texts("sql_problems")) {
+            report(
+                    node,
+                    StatusLevel.WARNING,
+                    "A setting does not suit the SQL database",
+                    problem,
+                    Href.to("store"),
+                    RunbookSection.SQL_SETTINGS);
+        }
         for (String problem : status.texts("delivery_problems")) {
             report(
                     node,

@@ -19,6 +19,7 @@ public enum RunbookSection {
     NO_LEADER("the-store-has-no-leader"),
     MEMBER("a-store-member-is-down"),
     STORE_FULL("writes-fail-with-database-space-exceeded"),
+    SQL_SETTINGS("a-setting-does-not-suit-the-sql-database"),
     SCALING("a-pool-does-not-scale"),
     DRILL("a-drill-does-not-start");
 

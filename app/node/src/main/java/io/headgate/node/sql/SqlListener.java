@@ -23,6 +23,7 @@ import io.headgate.pki.JdkClientTls;
 import io.headgate.pki.TrustedCas;
 import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.sql.session.SqlEngine;
+import io.headgate.sql.value.SqlLocale;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
@@ -30,6 +31,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
@@ -43,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SqlListener implements NodeComponent {
     private static final int BACKLOG = 100;
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
     /** The maximum number of cancel requests forwarded concurrently. Their senders are not authenticated. */
     private static final int MOST_PASSED_ON = 4;
@@ -51,6 +54,7 @@ public final class SqlListener implements NodeComponent {
     private final Predicate<CancelKey> elsewhere;
     private final Semaphore passing = new Semaphore(MOST_PASSED_ON);
     private final SqlAuthenticator gate;
+    private final SqlProblems problems;
     private final EventLog events;
     private final TaskSupervisor tasks;
     private final DenialThrottle strays = new DenialThrottle();
@@ -64,7 +68,7 @@ public final class SqlListener implements NodeComponent {
     /** Null until the engine is loaded. Written under this object's monitor, read by any thread. */
     private volatile @Nullable Observed observed;
 
-    private record Observed(SqlEngine engine, SupervisedTask progressLog) {}
+    private record Observed(SqlEngine engine, SupervisedTask progressLog, SupervisedTask checks) {}
 
     private record Served(SqlConfig config, InetSocketAddress address, PgWireServer server) {}
 
@@ -79,10 +83,12 @@ public final class SqlListener implements NodeComponent {
             String node,
             Predicate<CancelKey> elsewhere,
             Supplier<SqlEngine> engine,
+            SqlProblems problems,
             EventLog events,
             TaskSupervisor tasks) {
         this.node = CancelKey.node(node);
         this.elsewhere = elsewhere;
+        this.problems = problems;
         this.events = events;
         this.tasks = tasks;
         gate = new SqlAuthenticator(() -> observe(engine.get()), events);
@@ -93,10 +99,22 @@ public final class SqlListener implements NodeComponent {
         if (observed == null) {
             var log = new SqlProgressLog(engine.sessions(), line -> events.publish(NodeEvent.Kind.SQL, line));
             SupervisedTask task = tasks.task("sql-progress", log);
-            observed = new Observed(engine, task);
+            SupervisedTask checks = tasks.task("sql-checks", () -> check(engine));
+            observed = new Observed(engine, task, checks);
             task.wake();
+            checks.wake();
         }
         return engine;
+    }
+
+    private Duration check(SqlEngine engine) {
+        Served now = served;
+        if (now != null) {
+            engine.recordedLocale()
+                    .ifPresent(
+                            locale -> problems.poll(locale, now.config.locale().word(), System.nanoTime()));
+        }
+        return CHECK_INTERVAL;
     }
 
     @Override
@@ -127,7 +145,11 @@ public final class SqlListener implements NodeComponent {
                 loaded == null ? 0 : loaded.engine.sessions().runningStatements(),
                 loaded == null ? 0 : loaded.engine.reservedBytes(),
                 now.config.defaultIsolation().word(),
-                now.config.readCommitted().word());
+                now.config.readCommitted().word(),
+                loaded == null
+                        ? null
+                        : loaded.engine.recordedLocale().map(SqlLocale::label).orElse(null),
+                problems.current());
     }
 
     /** Binds the configured address without answering there. The previous address stays open until the commit. */
@@ -178,6 +200,9 @@ public final class SqlListener implements NodeComponent {
             if (!taken.isEmpty()) {
                 InheritedSockets.replace((InetSocketAddress) socket.getLocalSocketAddress(), taken.getFirst());
             }
+            InheritedSockets.setUserTimeout(
+                    taken.isEmpty() ? (InetSocketAddress) socket.getLocalSocketAddress() : address,
+                    PgWireServer.SILENCE_TIMEOUT);
             return socket;
         } catch (IOException e) {
             socket.close();
@@ -255,6 +280,7 @@ public final class SqlListener implements NodeComponent {
         Observed loaded = observed;
         if (loaded != null) {
             loaded.progressLog.close();
+            loaded.checks.close();
         }
         Served now = served;
         served = null;

@@ -4,9 +4,12 @@ import static io.headgate.telemetry.ColumnOutput.counter;
 import static io.headgate.telemetry.ColumnOutput.gauge;
 import static io.headgate.telemetry.StatusColumn.count;
 import static io.headgate.telemetry.StatusColumn.flag;
+import static io.headgate.telemetry.StatusColumn.items;
 import static io.headgate.telemetry.StatusColumn.text;
 
 import io.headgate.telemetry.Relation;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The status row of a node's SQL listener: its address and counters. */
 public record SqlRow(
@@ -19,7 +22,9 @@ public record SqlRow(
         long running,
         long memoryBytes,
         String defaultIsolation,
-        String readCommitted) {
+        String readCommitted,
+        @Nullable String locale,
+        List<String> problems) {
     public static final Relation<SqlRow> RELATION = Relation.<SqlRow>of("sql")
             .with(
                     text("bind", "Address that PostgreSQL clients connect to.", SqlRow::bind),
@@ -53,5 +58,10 @@ public record SqlRow(
                     text(
                             "readCommitted",
                             "Meaning of READ COMMITTED: statement-snapshots or repeatable-read.",
-                            SqlRow::readCommitted));
+                            SqlRow::readCommitted),
+                    text(
+                            "locale",
+                            "Locale of the SQL database; null until a session has seen an object in it.",
+                            SqlRow::locale),
+                    items("problems", "Settings that do not suit the SQL database.", String.class, SqlRow::problems));
 }

@@ -162,7 +162,7 @@ public final class NodeTables implements NodeComponent {
                 : new SqlOptions(
                         config.defaultIsolation().word().replace('-', ' '),
                         config.readCommitted() == SqlConfig.ReadCommitted.REPEATABLE_READ,
-                        SqlLocale.C);
+                        SqlLocale.labelled(config.locale().word()).orElseThrow());
     }
 
     /** An operator who holds the store's format wants to be able to downgrade, so the hold covers SQL tables too. */
@@ -197,6 +197,11 @@ public final class NodeTables implements NodeComponent {
     /** Returns the node's client of the store, or null if it has no store. The caller must not close it. */
     public @Nullable Store store() {
         return store;
+    }
+
+    /** Returns whether the node's store is its own member, and that has no auto-compaction. */
+    public boolean keepsAllHistory() {
+        return node != null && node.keepsAllHistory();
     }
 
     /** Taking a status visits every endpoint and route on every event loop, so the tables of a query share one. */

@@ -94,6 +94,11 @@ public record NodeFile(
         @Nullable OutboundProxyConfig outboundProxy,
         Mapping own)
         implements NodeOverrides {
+    /** The warning for a node that serves SQL and {@link #keepsAllHistory}. */
+    public static final String NO_COMPACTION =
+            "auto-compaction is off, so updated and deleted SQL rows stay in the store until it is full. Set"
+                    + " member.auto-compaction-retention on every member, for example to 30m.";
+
     /** Some lines; what is larger is no such file. */
     private static final int MAX_BYTES = 64 << 10;
 
@@ -118,6 +123,11 @@ public record NodeFile(
     /** Returns whether the node's store is its own member, which it may then call in process. */
     public boolean usesOwnMember() {
         return member != null && member.access().withLogin(store.login()).equals(store);
+    }
+
+    /** Returns whether the node's store is its own member, and that has no auto-compaction. */
+    public boolean keepsAllHistory() {
+        return member != null && usesOwnMember() && member.retention() instanceof HistoryRetention.All;
     }
 
     /** By which the store and the other members know this node, and it them, as the files are at this moment. */
@@ -224,7 +234,7 @@ public record NodeFile(
                 return value;
             });
             OutboundProxyConfig outboundProxy = OutboundProxyReader.read(top, files);
-            return node == null || store == null
+            NodeFile file = node == null || store == null
                     ? null
                     : new NodeFile(
                             node.name,
@@ -240,6 +250,10 @@ public record NodeFile(
                             admin,
                             outboundProxy,
                             new Mapping(root.at(), own));
+            if (file != null && file.keepsAllHistory()) {
+                top.warn("sql", NO_COMPACTION);
+            }
+            return file;
         }
 
         private @Nullable Identity identity(YamlSection section) {
