@@ -78,7 +78,7 @@ record PostgresSubject() implements SqlSubject {
         return command;
     }
 
-    private static String program(String name) throws IOException, InterruptedException {
+    static String program(String name) throws IOException, InterruptedException {
         return ExternalCommand.output(PG_CONFIG, "--bindir").strip() + "/" + name;
     }
 

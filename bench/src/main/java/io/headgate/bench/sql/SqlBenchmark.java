@@ -29,12 +29,13 @@ public final class SqlBenchmark {
     private static final Set<String> OPTIONS = Set.of(
             "rounds", "seconds", "warmup", "rows", "subjects", "headgate-args", "variant", "size", "folder", "out");
     private static final int SIZE = 1_000_000;
+    private static final int WARM_UP_PARTS = 3;
 
     private final BenchArguments arguments;
     private final int rounds;
     private final int seconds;
     private final int size;
-    private final List<SqlScenario> rows;
+    private final List<SqlWorkload> rows;
     private final List<SqlSubject> subjects;
     private final List<RoundMeasurement> measurements = new ArrayList<>();
     private final SqlHeapUsage heap = new SqlHeapUsage();
@@ -47,7 +48,7 @@ public final class SqlBenchmark {
         this.rounds = arguments.number("rounds", /* minimum= */ 1, 3);
         this.seconds = arguments.number("seconds", /* minimum= */ 1, 4);
         this.size = arguments.number("size", /* minimum= */ 1_000, SIZE);
-        this.rows = arguments.rows(SqlScenario.ALL, SqlScenario::title);
+        this.rows = arguments.rows(SqlWorkload.all(), SqlWorkload::title);
         this.subjects = SqlSubject.select(arguments, BenchOutput.root());
     }
 
@@ -58,6 +59,9 @@ public final class SqlBenchmark {
 
     private boolean run() throws IOException, InterruptedException {
         Prerequisites.require(SqlSubject.programs(subjects));
+        if (rows.stream().anyMatch(PgbenchScenario.class::isInstance)) {
+            Prerequisites.require(Set.of(PostgresSubject.PG_CONFIG));
+        }
         var versions = BenchSubject.versions(subjects);
         var parent = Path.of(arguments.text(
                 "folder", BenchOutput.root().resolve("bench/target").toString()));
@@ -70,7 +74,7 @@ public final class SqlBenchmark {
                 }
                 var round = new SqlRound(CpuClock.ofThisMachine());
                 for (var row : rows) {
-                    measure(round, row, contestants);
+                    measure(round, row, prepare(row, contestants));
                 }
             } finally {
                 contestants.forEach(each -> each.server().close());
@@ -93,12 +97,30 @@ public final class SqlBenchmark {
         return new Contestant(subject, server, content);
     }
 
-    private void measure(SqlRound round, SqlScenario row, List<Contestant> contestants)
+    /** Returns the databases that can run a row, with the tables that it needs. */
+    private static List<Contestant> prepare(SqlWorkload row, List<Contestant> contestants)
+            throws IOException, InterruptedException {
+        if (!(row instanceof PgbenchScenario pgbench)) {
+            return contestants;
+        }
+        var servers = contestants.stream()
+                .filter(each -> !(each.subject() instanceof SqliteSubject))
+                .toList();
+        for (var each : servers) {
+            pgbench.initialize(each.server());
+        }
+        return servers;
+    }
+
+    private void measure(SqlRound round, SqlWorkload row, List<Contestant> contestants)
             throws IOException, InterruptedException {
         for (var each : contestants) {
             int warmUp =
                     arguments.number("warmup", /* minimum= */ 1, each.subject().warmUpSeconds());
-            measure(round, row, each, /* number= */ 0, warmUp);
+            // In several parts, because Java discards compiled code when the first connections end.
+            for (int part = 0; part < Math.min(warmUp, WARM_UP_PARTS); part++) {
+                measure(round, row, each, /* number= */ 0, Math.ceilDiv(warmUp - part, WARM_UP_PARTS));
+            }
         }
         for (int number = 1; number <= rounds; number++) {
             for (var each : contestants) {
@@ -111,14 +133,18 @@ public final class SqlBenchmark {
     }
 
     private static RoundMeasurement measure(
-            SqlRound round, SqlScenario row, Contestant contestant, int number, int seconds)
+            SqlRound round, SqlWorkload row, Contestant contestant, int number, int seconds)
             throws IOException, InterruptedException {
-        return round.measure(
-                contestant.subject().name(), contestant.server(), row, contestant.content(), number, seconds);
+        String name = contestant.subject().name();
+        return switch (row) {
+            case SqlScenario jdbc ->
+                round.measure(name, contestant.server(), jdbc, contestant.content(), number, seconds);
+            case PgbenchScenario pgbench -> round.measure(name, contestant.server(), pgbench, number, seconds);
+        };
     }
 
     private void report(List<String> versions) throws IOException {
-        var report = new PeerReport(rows.stream().map(SqlScenario::title).toList(), subjects, measurements);
+        var report = new PeerReport(rows.stream().map(SqlWorkload::title).toList(), subjects, measurements);
         var tables = new ArrayList<>(List.of(report.table(), report.ratios()));
         VariantRatios.of(measurements).table(arguments).ifPresent(tables::add);
         if (!heap.isEmpty()) {

@@ -75,9 +75,15 @@ record SqlDataset(int size, AtomicLong made) {
 
     /** How many rows clients have inserted, as the database has them. */
     static long inserted(RunningDatabase server) throws SQLException {
-        try (var connection = server.connect();
-                var statement = connection.createStatement();
-                var rows = statement.executeQuery("select count(*) from made")) {
+        try (var connection = server.connect()) {
+            return number(connection, "select count(*) from made");
+        }
+    }
+
+    /** Returns the result of a query for one number. */
+    static long number(Connection connection, String query) throws SQLException {
+        try (var statement = connection.createStatement();
+                var rows = statement.executeQuery(query)) {
             return rows.next() ? rows.getLong(1) : 0;
         }
     }

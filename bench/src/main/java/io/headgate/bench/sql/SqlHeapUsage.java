@@ -22,9 +22,9 @@ final class SqlHeapUsage {
     private record Figure(String row, String subject, double taken, double live) {}
 
     /** Asks a database that has a heap. */
-    void ask(SqlScenario row, String subject, RunningDatabase server) throws IOException, InterruptedException {
+    void ask(SqlWorkload row, String subject, RunningDatabase server) throws IOException, InterruptedException {
         var admin = server.admin();
-        if (row.isOfHeap() && admin != null) {
+        if (row instanceof SqlScenario scenario && scenario.isOfHeap() && admin != null) {
             figures.add(new Figure(
                     row.title(),
                     subject,

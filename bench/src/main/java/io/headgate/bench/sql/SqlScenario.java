@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  * @param clients how many ask at a time, on a connection each
  * @param isOfHeap whether what the answer takes of a heap is worth knowing
  */
-record SqlScenario(String title, int clients, boolean isOfHeap, Work work) {
+record SqlScenario(String title, int clients, boolean isOfHeap, Work work) implements SqlWorkload {
     private static final int RANGE = 100;
 
     /** What a client does. */
@@ -30,7 +30,7 @@ record SqlScenario(String title, int clients, boolean isOfHeap, Work work) {
         boolean ask() throws SQLException;
     }
 
-    /** Every row, in the order of the table. */
+    /** The rows that leave the large table unchanged, in the order of the report. */
     static final List<SqlScenario> ALL = List.of(
             of("point-1", 1, SqlScenario::point),
             of("point-64", 64, SqlScenario::point),
@@ -41,6 +41,8 @@ record SqlScenario(String title, int clients, boolean isOfHeap, Work work) {
             ofAll("count", SqlScenario::count),
             ofAll("filter", SqlScenario::filter),
             ofAll("group", SqlScenario::group));
+
+    static final SqlScenario BACKFILL = of("backfill", 1, SqlScenario::backfill);
 
     private static SqlScenario of(String title, int clients, Work work) {
         return new SqlScenario(title, clients, /* isOfHeap= */ false, work);
@@ -71,6 +73,13 @@ record SqlScenario(String title, int clients, boolean isOfHeap, Work work) {
             insert.setString(2, "made by a client, and kept on the disk: " + id);
             return insert.executeUpdate() == 1;
         };
+    }
+
+    /** Rewrites a tenth of the large table, with the values that the other scenarios expect. */
+    private static Client backfill(Connection connection, SqlDataset content) throws SQLException {
+        int rows = content.size() / 10;
+        var update = connection.prepareStatement("update large set note = 'note ' || id where id < " + rows);
+        return () -> update.executeUpdate() == rows;
     }
 
     private static Client range(Connection connection, SqlDataset content) throws SQLException {
