@@ -17,8 +17,7 @@ import org.slf4j.LoggerFactory;
  * Runs a disk's fsync calls on a dedicated thread, one at a time and in request order. Pending syncs of the same file
  * are merged. Only the owner calls {@link #sync} and {@link #close}.
  *
- * <p>While syncs are rare and short, the owner thread syncs inline after its current work, because a hand-off to
- * another thread costs as much as such a sync. Under load or on a slow disk it hands the sync off and keeps working.
+ * <p>If the {@link InlineSyncPolicy} allows it, the owner thread syncs inline instead, after its current work.
  */
 final class DiskSyncer {
     private static final Logger LOG = LoggerFactory.getLogger(DiskSyncer.class);
@@ -35,14 +34,9 @@ final class DiskSyncer {
         record End() implements Request {}
     }
 
-    /** A sync runs inline only if the previous one ended more than this long ago. */
-    private static final long RARE_NANOS = 300_000;
-
-    /** A sync runs inline only if the previous one took less than this. */
-    private static final long SHORT_NANOS = 2_000_000;
-
     private final Executor owner;
     private final DurationHistogram times = new DurationHistogram();
+    private final InlineSyncPolicy policy = new InlineSyncPolicy();
     private final Thread thread;
 
     /** Whether completions are suppressed. Confined to the owner's thread. */
@@ -74,7 +68,7 @@ final class DiskSyncer {
             pending--;
             completion.accept(outcome);
         });
-        if (isAlone && tookNanos < SHORT_NANOS && System.nanoTime() - endedNanos > RARE_NANOS) {
+        if (isAlone && policy.runsInline(tookNanos, System.nanoTime() - endedNanos)) {
             owner.execute(() -> {
                 if (!isClosed) {
                     sync.completion().accept(force(sync));
@@ -151,6 +145,7 @@ final class DiskSyncer {
         owner.execute(() -> {
             if (!isClosed) {
                 completions.forEach(completion -> completion.accept(outcome));
+                policy.handOffEnded(/* hasWriteWaited= */ pending > 0);
             }
         });
         return i;
