@@ -67,6 +67,11 @@ final class DiskBlock {
         return bits == 0;
     }
 
+    /** Fills the padding of a block with zeros. */
+    static void clear(ByteBuffer buffer, int from, int to) {
+        buffer.put(from, ZEROS, 0, to - from);
+    }
+
     /** Writes zeros from one place of a file to another. */
     static void writeZeros(DiskFile file, int from, int to) {
         for (int at = from; at < to; at += ZEROS.capacity()) {

@@ -291,7 +291,7 @@ public final class DurableLog {
         if (failure != null
                 || underWay != null
                 || next == null
-                || waiting.stream().noneMatch(RecordBatch::isAsked)) {
+                || (!next.isAsked() && waiting.stream().noneMatch(RecordBatch::isAsked))) {
             return;
         }
         boolean isFirst = current.end == SegmentHeader.BYTES;
@@ -358,7 +358,7 @@ public final class DurableLog {
 
     /** Makes what was written durable, and the name of its segment, if that is new. */
     private void sync(boolean isNewSegment) {
-        String name = LogSegment.name(current.number);
+        String name = current.name;
         if (!isNewSegment) {
             current.file.sync(outcome -> synced(name, outcome));
             return;

@@ -12,6 +12,7 @@ final class LogSegment {
     final int version;
 
     final int number;
+    final String name;
     final DiskFile file;
     final int bytes;
 
@@ -24,6 +25,7 @@ final class LogSegment {
     LogSegment(int version, int number, DiskFile file, int bytes, int end, WrittenSummary written) {
         this.version = version;
         this.number = number;
+        this.name = name(number);
         this.file = file;
         this.bytes = bytes;
         this.end = end;

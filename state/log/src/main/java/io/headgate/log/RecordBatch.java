@@ -144,8 +144,8 @@ final class RecordBatch {
         }
         int begin = INDEX_ROOM - DiskBlock.roundUp(indexBytes);
         int padded = DiskBlock.roundUp(end);
-        clear(begin + indexBytes, INDEX_ROOM);
-        clear(end, padded);
+        DiskBlock.clear(buffer, begin + indexBytes, INDEX_ROOM);
+        DiskBlock.clear(buffer, end, padded);
         int shift = offset - begin;
         int index = begin + BatchHeader.BYTES;
         int at = INDEX_ROOM;
@@ -184,12 +184,6 @@ final class RecordBatch {
         }
         records = before;
         summary = summary.withHardState(name);
-    }
-
-    private void clear(int from, int to) {
-        for (int i = from; i < to; i++) {
-            buffer.put(i, (byte) 0);
-        }
     }
 
     /** Where in the buffer the record with a serial number begins, or -1 if it is not in this batch. */

@@ -213,7 +213,14 @@ final class PendingBatches {
 
     /** Returns whether clients of this member wait for that batch. */
     boolean isWaiting(BatchId id) {
-        return id.origin() == origin && waiting.stream().anyMatch(batch -> batch.id.equals(id));
+        if (id.origin() == origin) {
+            for (Waiting batch : waiting) {
+                if (batch.id.equals(id)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** Returns a batch's items if it is the oldest pending one, otherwise null. Batches are applied in order. */

@@ -99,7 +99,7 @@ final class Committer {
         if (startedAt < edit.summary.compactedRevision) {
             return new CommitOutcome.TooOld(startedAt, edit.summary.compactedRevision);
         }
-        return ConflictCheck.find(edit.versions, dependencies, startedAt);
+        return startedAt == edit.summary.revision ? null : ConflictCheck.find(edit.versions, dependencies, startedAt);
     }
 
     /** Why the writes cannot be done on what is there. */
