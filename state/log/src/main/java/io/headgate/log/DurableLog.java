@@ -46,6 +46,12 @@ public final class DurableLog {
     private final SpareSegment spare;
     private final EntryReader reader;
 
+    /**
+     * The hard state of the written batches, with which a new segment starts. That of a waiting batch must not reach
+     * the disk before the entries that precede it.
+     */
+    private final Map<Integer, HardStateValue> writtenHardStates;
+
     /** The segment that is written to: the last one. */
     private LogSegment current;
 
@@ -95,6 +101,7 @@ public final class DurableLog {
         this.settings = settings;
         this.checksum = scan.checksum;
         this.contents = scan.contents;
+        this.writtenHardStates = new TreeMap<>(contents.hardStates());
         this.nextSequence = Math.max(1, scan.nextSequence);
         this.lastBatch = scan.lastBatch();
         this.truncatedThrough = scan.truncatedThrough();
@@ -307,7 +314,7 @@ public final class DurableLog {
                 roll();
             }
             if (rolls || isFirst) {
-                next.carry(contents.hardStates());
+                next.carry(writtenHardStates);
             }
             write(next);
             isWritten = true;
@@ -350,6 +357,7 @@ public final class DurableLog {
         int length = bytes.remaining();
         current.file.write(current.end, bytes);
         current.end += length;
+        writtenHardStates.putAll(batch.hardStates());
         nextSequence++;
         lastBatch = batch.summary();
         isMaintained = lastBatch.isEmpty();

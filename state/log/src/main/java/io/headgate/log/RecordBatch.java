@@ -110,6 +110,10 @@ final class RecordBatch {
         hardStates.put(name, state);
     }
 
+    Map<Integer, HardStateValue> hardStates() {
+        return hardStates;
+    }
+
     /** Has it begin a segment: with all hard state that it does not bring itself. */
     void carry(Map<Integer, HardStateValue> all) {
         all.forEach(hardStates::putIfAbsent);

@@ -138,6 +138,26 @@ final class LogCrashTest {
         }
     }
 
+    @Test
+    void aNewSegmentDoesNotCarryHardStateAheadOfEarlierEntries() {
+        for (int written = 0; written < 6; written++) {
+            Run run = new Run();
+            int length = OpenLog.SMALL.mostPayloadBytes();
+            for (int slot = 1; slot <= written; slot++) {
+                run.append(slot, /* ballot= */ 1, length);
+                run.sync();
+                run.disk.endSyncs();
+            }
+            // Two batches wait, and only the first is written.
+            run.append(written + 1, /* ballot= */ 1, length);
+            run.append(written + 2, /* ballot= */ 1, length);
+            run.keep(/* name= */ 0, /* length= */ 8);
+            run.sync();
+            run.disk.kill();
+            run.recover();
+        }
+    }
+
     /** While a log is open its caller knows the hard state. */
     private static LogRecovery hardStates(LogModel model) {
         java.util.TreeMap<Integer, HardStateValue> states = new java.util.TreeMap<>();
