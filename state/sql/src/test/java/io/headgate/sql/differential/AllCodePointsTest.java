@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Compares the classes and cases of every code point in the locale C.UTF-8 with PostgreSQL's. */
 @Tag("exhaustive")
@@ -35,6 +36,7 @@ class AllCodePointsTest {
             .toList();
 
     @Test
+    @Timeout(900)
     void everyCodePointHasThePropertiesThatItHasInPostgres() throws IOException {
         try (var pair = new EnginePair(SqlLocale.C_UTF8)) {
             Assumptions.assumeTrue(
