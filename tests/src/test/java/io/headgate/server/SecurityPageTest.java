@@ -40,6 +40,7 @@ class SecurityPageTest {
                     "SharedDeliveryTest credentialsAreStoredSealedAndNeverFollowAChangeOfTheUrl"),
             entry("A token URL", "CredentialsTest aTokenUrlObeysTheAddressRules"),
             entry("A route with `verify`", "WebhookVerifierTest aRouteStoresOnlySignedRequestsAndEachIdOnce"),
+            entry("SQL locks", "StoreAuthTest locksNeedWriteAccessToAllSqlKeys"),
             entry("A store watch", "StoreAuthTest aWatchEndsWhenItsPermissionIsRevoked"),
             entry("Without TLS", "StoreUsageTest badUsageSaysWhatWasGivenAndWhatWasExpected"),
             entry("With TLS", "StoreMembersTest whoHasAnotherNamesCertificateOfTheSameAuthorityIsNotListenedTo"),

@@ -133,6 +133,16 @@ public record MemberRow(
                             "Unix time of the end of the last complete scrub; 0 before the first since the start.",
                             row -> row.member.member().scrub().completedSeconds(),
                             gauge("headgate_store_scrub_completed_timestamp_seconds")),
+                    count(
+                            "locksHeld",
+                            "Locks that SQL transactions hold; 0 unless the member leads.",
+                            row -> row.member.member().lockUsage().held(),
+                            gauge("headgate_store_locks_held")),
+                    count(
+                            "lockWaiters",
+                            "SQL transactions that wait for a lock; 0 unless the member leads.",
+                            row -> row.member.member().lockUsage().waiters(),
+                            gauge("headgate_store_lock_waiters")),
                     bytes(
                             "writeBufferBytes",
                             "Size of the changes in the heap that are not in the page file yet.",

@@ -151,6 +151,12 @@ final class EtcdCalls implements RenewedLease.Grantor {
         }
     }
 
+    /** Sends a request that is safe to repeat, and whose response the member may withhold for this long. */
+    <Q extends Message, R extends Message> R poll(MethodDescriptor<Q, R> method, Q request, int waitMillis) {
+        long withinNanos = timeout.plusMillis(waitMillis).toNanos();
+        return withFailover(() -> call(method, request, options(withinNanos)));
+    }
+
     /** Runs an action that is safe to repeat, and repeats it within the timeout if the channel fails over. */
     <T> T withFailover(Supplier<T> action) {
         return withFailover(action, _ -> true);

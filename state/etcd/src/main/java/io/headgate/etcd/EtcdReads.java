@@ -67,6 +67,15 @@ final class EtcdReads {
         return found;
     }
 
+    /** Implements {@link EtcdStore#modRevisionAt}. */
+    long modRevision(Bytes key, long revision) {
+        if (key.isEmpty() || ReservedKeys.KEYS.contains(key)) {
+            return 0;
+        }
+        RangeResponse response = readAt(revision, request(KeyRange.of(key)).setKeysOnly(true));
+        return response.getKvsCount() == 0 ? 0 : response.getKvs(0).getModRevision();
+    }
+
     /** Any member can read a revision it has; one that has not may ask how far the cluster is. */
     private RangeResponse readAt(long revision, RangeRequest.Builder request) {
         request.setRevision(revision);

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves a {@link Member} to etcd v3 clients over gRPC: KV, Watch, Lease, Cluster, Maintenance, Auth, Lock and
- * Election, health and reflection, and Headgate's own {@code headgate.v1.Transactions} and {@code
- * headgate.v1.Events}. The same port serves the HTTP paths of {@link EtcdHttpRouter}. Thread-safe.
+ * Election, health and reflection, and Headgate's own {@code headgate.v1.Transactions}, {@code headgate.v1.Locks} and
+ * {@code headgate.v1.Events}. The same port serves the HTTP paths of {@link EtcdHttpRouter}. Thread-safe.
  *
  * <p>Handlers run on the event loops and block nowhere; what waits for the log goes on where the member ends its
  * futures.
@@ -200,6 +200,8 @@ public final class EtcdServer implements AutoCloseable {
                 builder.addService(parts.calls.count(
                         ServerInterceptors.intercept(parts.events.definition(snapshots), parts.auth)));
             }
+            builder.addService(parts.calls.count(
+                    ServerInterceptors.intercept(new SqlLocksService(member).definition(), parts.auth)));
             for (ServerServiceDefinition service : services) {
                 boolean hasLargeReads = service.getServiceDescriptor().getName().equals(KvService.NAME);
                 builder.addService(hasLargeReads ? Http2StreamedResponse.enableFor(service) : service);

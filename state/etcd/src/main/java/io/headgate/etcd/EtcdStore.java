@@ -25,6 +25,8 @@ import io.headgate.store.KeyRange;
 import io.headgate.store.KeyValue;
 import io.headgate.store.LeaseHold;
 import io.headgate.store.Limits;
+import io.headgate.store.LockCall;
+import io.headgate.store.LockReply;
 import io.headgate.store.RenewedLease;
 import io.headgate.store.Response;
 import io.headgate.store.Retries;
@@ -101,6 +103,7 @@ public final class EtcdStore implements Store {
     private final Runnable disconnect;
     private final EtcdCalls calls;
     private final EtcdReads reads;
+    private final SqlLocksClient locks;
     private volatile boolean isClosed;
 
     private final Set<AutoCloseable> open = ConcurrentHashMap.newKeySet();
@@ -112,6 +115,7 @@ public final class EtcdStore implements Store {
         this.disconnect = disconnect;
         this.calls = new EtcdCalls(channel, timeout);
         this.reads = new EtcdReads(calls);
+        this.locks = new SqlLocksClient(calls);
     }
 
     /**
@@ -321,6 +325,23 @@ public final class EtcdStore implements Store {
     public List<KeyValue> lastAt(long revision, KeyRange range, int limit) {
         requirePast(revision);
         return reads.readLast(range, revision, limit);
+    }
+
+    @Override
+    public long modRevisionAt(long revision, Bytes key) {
+        requirePast(revision);
+        return reads.modRevision(key, revision);
+    }
+
+    @Override
+    public Optional<Boolean> isUnchanged(List<KeyRange> ranges, long since, long through) {
+        requirePast(through);
+        return locks.isUnchanged(ranges, since, through);
+    }
+
+    @Override
+    public LockReply lock(LockCall call) {
+        return locks.lock(call);
     }
 
     private static void requirePast(long revision) {

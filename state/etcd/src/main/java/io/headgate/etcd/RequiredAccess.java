@@ -50,6 +50,9 @@ final class RequiredAccess {
         if (method.equals(EventsService.CALL)) {
             return "read and write access to the prefix \"/headgate/\" for event delivery";
         }
+        if (method.equals(SqlLocksService.CALL) || method.equals(SqlLocksService.VALIDATE)) {
+            return "read and write access to the prefix \"" + SqlLocksService.SQL_KEYS.from() + "\" for SQL";
+        }
         // Any user may call these two, so the caller is a certificate whose name is not a user.
         return switch (String.valueOf(name)) {
             case "MemberList" -> "to exist as a user for MemberList";

@@ -1,5 +1,7 @@
 package io.headgate.etcd;
 
+import com.google.protobuf.BytesValue;
+import com.google.protobuf.Int64Value;
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -26,6 +28,10 @@ final class EtcdClient implements AutoCloseable {
             return String.valueOf(descriptor.getBareMethodName());
         }
     }
+
+    static final Method<BytesValue, BytesValue> SQL_LOCK = new Method<>(SqlLocksService.CALL, CallOptions.DEFAULT);
+    static final Method<TransactionsProto.CommitRequest, Int64Value> VALIDATE =
+            new Method<>(SqlLocksService.VALIDATE, CallOptions.DEFAULT);
 
     static final Method<EtcdProto.RangeRequest, EtcdProto.RangeResponse> RANGE = method(
             "KV", "Range", EtcdProto.RangeRequest.getDefaultInstance(), EtcdProto.RangeResponse.getDefaultInstance());

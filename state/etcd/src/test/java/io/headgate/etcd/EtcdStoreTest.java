@@ -18,6 +18,8 @@ import io.headgate.store.Event;
 import io.headgate.store.KeyRange;
 import io.headgate.store.KeyValue;
 import io.headgate.store.LeaseHold;
+import io.headgate.store.LockCall;
+import io.headgate.store.LockReply;
 import io.headgate.store.Refusal;
 import io.headgate.store.RefusedException;
 import io.headgate.store.Store;
@@ -79,6 +81,12 @@ class EtcdStoreTest extends StoreContract {
     @Override
     boolean seesWhatCameAndWent() {
         return false;
+    }
+
+    @Test
+    void etcdHasNoLocksAndCannotValidateReads() {
+        assertThat(store.lock(new LockCall.Inspect(1))).isEqualTo(new LockReply.Unsupported());
+        assertThat(store.isUnchanged(List.of(KeyRange.ALL), 1, 1)).isEmpty();
     }
 
     @Test

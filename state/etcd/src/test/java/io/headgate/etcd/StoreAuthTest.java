@@ -14,6 +14,7 @@ import static io.headgate.etcd.AuthRequests.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.BytesValue;
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -41,6 +42,8 @@ import io.headgate.etcd.TransactionsProto.Level;
 import io.headgate.etcd.auth.MethodRule;
 import io.headgate.store.Bytes;
 import io.headgate.store.EphemeralMember;
+import io.headgate.store.LockCall;
+import io.headgate.store.LockCodec;
 import io.headgate.store.Member;
 import io.headgate.store.MemberStore;
 import io.headgate.testkit.Await;
@@ -150,6 +153,30 @@ class StoreAuthTest {
                         "grpc.health.v1.Health/Check",
                         "grpc.health.v1.Health/Watch",
                         "grpc.reflection.v1.ServerReflection/ServerReflectionInfo");
+    }
+
+    @Test
+    void locksNeedWriteAccessToAllSqlKeys() {
+        var end = BytesValue.of(ByteString.copyFrom(LockCodec.encode(new LockCall.End(1, 0))));
+        var list = BytesValue.of(ByteString.copyFrom(LockCodec.encode(new LockCall.Inspect(1))));
+        AuthRequests.grant(root, "app", READWRITE, "/headgate/sql/a", "/headgate/sql/b");
+        assertThat(outcome(() -> login("app").call(EtcdClient.SQL_LOCK, end))).isEqualTo(DENIED);
+
+        AuthRequests.grant(root, "app", WRITE, "/headgate/sql/", "/headgate/sql0");
+        EtcdClient writer = login("app");
+        writer.call(EtcdClient.SQL_LOCK, end);
+        assertThat(outcome(() -> writer.call(EtcdClient.SQL_LOCK, list))).isEqualTo(DENIED);
+        root.call(EtcdClient.SQL_LOCK, list);
+    }
+
+    @Test
+    void validationNeedsReadAccess() {
+        var request = TransactionsProto.CommitRequest.newBuilder().setId(ByteString.copyFrom(new byte[16]));
+        request.setRevision(1).addReadsBuilder().setKey(bytes("r"));
+        app.call(EtcdClient.VALIDATE, request.build());
+        request.addReadsBuilder().setKey(bytes("w"));
+        assertThat(outcome(() -> app.call(EtcdClient.VALIDATE, request.build())))
+                .isEqualTo(DENIED);
     }
 
     @Test

@@ -82,6 +82,18 @@ abstract class StoreContract {
         assertThat(store().get(Z)).isEmpty();
     }
 
+    @Test
+    void aKeysModRevisionIsReadAsItWas() {
+        long first = store().put(X, Y);
+        long other = store().put(Y, Y);
+        long second = store().put(X, Z);
+        store().delete(KeyRange.of(X));
+        assertThat(List.of(first, other, second, store().put(Y, Z)))
+                .map(revision -> store().modRevisionAt(revision, X))
+                .containsExactly(first, first, second, 0L);
+        assertThat(store().modRevisionAt(first, Y)).isZero();
+    }
+
     /** Beside a model that keeps everything it has been told. */
     @HegelTest(testCases = 40)
     void everyRevisionIsReadAsItWas(TestCase tc) {

@@ -44,7 +44,7 @@ interface MemberEnvironment extends DiskWorker {
         return ScrubPace.DEFAULT;
     }
 
-    /** A monotonic clock. Compare by subtraction. */
+    /** A monotonic clock, for any thread. Compare by subtraction. */
     long nanoTime();
 
     RandomGenerator random();
@@ -60,7 +60,7 @@ interface MemberEnvironment extends DiskWorker {
 
     /**
      * Runs a task once, at the end of this event loop iteration. No I/O is processed first, so long-running work must
-     * continue through {@link #after}.
+     * continue through {@link #after}. Any thread may call this.
      */
     void soon(Runnable task);
 

@@ -107,6 +107,8 @@ final class PeerTracker {
                     PeerMessage.Forward _,
                     PeerMessage.LeaderRequest _,
                     PeerMessage.LeaderResponse _,
+                    PeerMessage.LockRequest _,
+                    PeerMessage.LockResponse _,
                     PeerMessage.FetchState _,
                     PeerMessage.FetchedState _,
                     PeerMessage.Removed _ -> handler.accept(from, message);
@@ -167,6 +169,11 @@ final class PeerTracker {
         without.addAll(members.learners());
         without.removeIf(member -> member == identity.memberId() || supports(member, format, now));
         return without;
+    }
+
+    /** Returns whether the latest report of some member lacks support for a format. */
+    boolean hasReportBelow(int format) {
+        return supportedFormats.values().stream().anyMatch(reported -> reported.format < format);
     }
 
     private boolean supports(long member, int format, long nowNanos) {

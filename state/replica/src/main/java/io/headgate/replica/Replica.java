@@ -11,6 +11,7 @@ import io.headgate.consensus.PaxosMessage;
 import io.headgate.consensus.PaxosRejection;
 import io.headgate.consensus.PaxosStatus;
 import io.headgate.consensus.Payload;
+import io.headgate.replica.lock.LockRouter;
 import io.headgate.replica.policy.StoreCapacity;
 import io.headgate.replica.policy.WarningThrottle;
 import io.headgate.replica.protocol.BatchId;
@@ -26,6 +27,9 @@ import io.headgate.store.Command;
 import io.headgate.store.CommandCodec;
 import io.headgate.store.Keyspace;
 import io.headgate.store.LeaseClock;
+import io.headgate.store.LockCall;
+import io.headgate.store.LockReply;
+import io.headgate.store.LockService;
 import io.headgate.store.LogClock;
 import io.headgate.store.MemberInfo;
 import io.headgate.store.Refusal;
@@ -168,6 +172,9 @@ final class Replica {
 
     /** Completes when this member has stopped permanently after its removal from the cluster. */
     private final CompletableFuture<Void> removed = new CompletableFuture<>();
+
+    /** Null until locks are used. Written by the owner, read by any thread. */
+    private volatile @Nullable LockRouter locks;
 
     private long leader;
 
@@ -420,6 +427,37 @@ final class Replica {
         }
     }
 
+    /** Implements {@link io.headgate.store.Member#lock}. */
+    CompletableFuture<LockReply> lock(LockCall call) {
+        return stopReason.isEmpty() ? locks().call(call) : CompletableFuture.failedFuture(stoppedError());
+    }
+
+    /** Returns {@link LockRouter#table}. Thread-safe. */
+    @Nullable
+    LockService lockTable() {
+        LockRouter router = locks;
+        return router == null ? null : router.table();
+    }
+
+    private LockRouter locks() {
+        LockRouter router = locks;
+        if (router == null) {
+            var host = new MemberLocks(environment, state, admission, peers, this::isAlone, this::scheduleStep);
+            long firstId = environment.random().nextLong();
+            router = new LockRouter(
+                    identity.memberId(), firstId, settings.requestTimeout(), settings.repeatAfter(), host);
+            router.follow(leader);
+            locks = router;
+        }
+        return router;
+    }
+
+    private void rerouteLocks() {
+        if (locks != null) {
+            locks.follow(leader);
+        }
+    }
+
     Keyspace keyspace() {
         return keyspace;
     }
@@ -531,6 +569,9 @@ final class Replica {
         }
         batches.stop(Unavailable.Reason.STOPPED, stopReason);
         pendingRequests.stop(Unavailable.Reason.STOPPED, stopReason);
+        if (locks != null) {
+            locks.stop(stopReason);
+        }
         persistence.stop(stopReason);
         events.stop(stoppedError());
         List.copyOf(formatWaits).forEach(wait -> wait.completeExceptionally(stoppedError()));
@@ -608,6 +649,8 @@ final class Replica {
                         response -> peers.send(from, new PeerMessage.LeaderResponse(id, response)));
             case PeerMessage.LeaderResponse(var id, var response) ->
                 pendingRequests.handleResponse(id, response, state.slot());
+            case PeerMessage.LockRequest request -> locks().receive(from, request);
+            case PeerMessage.LockResponse response -> locks().receive(from, response);
             case PeerMessage.FetchState request -> persistence.fetch(from, request);
             case PeerMessage.FetchedState(var part) -> persistence.fetched(from, part);
             case PeerMessage.Removed() -> leave("according to member " + from);
@@ -823,6 +866,7 @@ final class Replica {
                 case Content.ForFormat(var later) -> {
                     if (state.format() >= later) {
                         formats.upgraded(state);
+                        rerouteLocks();
                     } else {
                         // The format is held, so the member may return to a release that cannot read this entry.
                         persistence.coverLastEntry();
@@ -909,6 +953,7 @@ final class Replica {
             }
         }
         pendingRequests.unanswered().forEach(this::put);
+        rerouteLocks();
         scheduleStep();
     }
 
@@ -950,6 +995,9 @@ final class Replica {
         long now = environment.nanoTime();
         batches.expire(now);
         pendingRequests.expire(now);
+        if (locks != null) {
+            locks.tick();
+        }
         if (leads()) {
             queueExpiry(now);
         } else {

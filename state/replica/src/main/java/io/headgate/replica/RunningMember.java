@@ -21,6 +21,10 @@ import io.headgate.store.Command;
 import io.headgate.store.FormatStatus;
 import io.headgate.store.Keyspace;
 import io.headgate.store.KeyspaceView;
+import io.headgate.store.LockCall;
+import io.headgate.store.LockReply;
+import io.headgate.store.LockService;
+import io.headgate.store.LockTable;
 import io.headgate.store.MemberInfo;
 import io.headgate.store.MemberStatus;
 import io.headgate.store.MembershipChange;
@@ -180,6 +184,18 @@ public final class RunningMember implements EventMember, AutoCloseable {
     @Override
     public CompletableFuture<Long> timeToLive(long lease) {
         return onLoop(() -> replica.requestFromLeader(new RequestBody.TimeToLive(lease)));
+    }
+
+    @Override
+    public CompletableFuture<LockReply> lock(LockCall call) {
+        LockService table = replica.lockTable();
+        return table == null ? onLoop(() -> replica.lock(call)) : table.callAsync(call);
+    }
+
+    @Override
+    public LockTable.Usage lockUsage() {
+        LockService table = replica.lockTable();
+        return table == null ? LockTable.Usage.NONE : table.usage();
     }
 
     @Override

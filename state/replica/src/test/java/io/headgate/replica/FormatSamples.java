@@ -55,7 +55,7 @@ final class FormatSamples {
     private static final Payload BYTES = Payload.of(new byte[] {1, 2, 3});
     private static final LogEntry ENTRY = new LogEntry(5, BALLOT, EntryKind.COMMANDS, BYTES);
     private static final LogEntry NOOP = new LogEntry(6, BALLOT, EntryKind.NOOP, Payload.EMPTY);
-    private static final Membership MEMBERS = Membership.of(Set.of(1L, 2L, 3L), QuorumSystem.majority());
+    static final Membership MEMBERS = Membership.of(Set.of(1L, 2L, 3L), QuorumSystem.majority());
     private static final LogEntry CHANGE = new LogEntry(7, BALLOT, EntryKind.MEMBERSHIP, MEMBERS.toPayload());
     private static final SnapshotPart PART = new SnapshotPart(9, MEMBERS, 4, BYTES, true);
     private static final BatchId NAME = new BatchId(1, 2, 3);

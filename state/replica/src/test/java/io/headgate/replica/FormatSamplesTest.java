@@ -2,7 +2,6 @@ package io.headgate.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.consensus.Membership;
 import io.headgate.consensus.Payload;
 import io.headgate.consensus.SnapshotPart;
 import io.headgate.events.EventCommand;
@@ -16,6 +15,8 @@ import io.headgate.replica.protocol.PeerCodec;
 import io.headgate.replica.protocol.PeerMessage;
 import io.headgate.store.Bytes;
 import io.headgate.store.Command;
+import io.headgate.store.LockCall;
+import io.headgate.store.LockReply;
 import io.headgate.store.auth.AuthChange;
 import io.headgate.store.auth.AuthPrincipal;
 import io.netty.buffer.ByteBuf;
@@ -51,10 +52,13 @@ final class FormatSamplesTest {
                     new Command.OnBehalfOf(new AuthPrincipal.CertificateHolder("user"), new Command.Compact(1))));
 
     /** Likewise of messages. */
-    private static final List<PeerMessage> LATER_MESSAGES = List.of(
+    static final List<PeerMessage> LATER_MESSAGES = List.of(
+            new PeerMessage.LockRequest(1, new LockCall.End(2, 3)),
+            new PeerMessage.LockResponse(1, new LockReply.Blocked(2, 3)),
             new PeerMessage.PagesFull(),
             new PeerMessage.FetchState(0, 0),
-            new PeerMessage.FetchedState(new SnapshotPart(1, Membership.NONE, 0, Payload.EMPTY, /* isLast= */ false)));
+            new PeerMessage.FetchedState(
+                    new SnapshotPart(1, FormatSamples.MEMBERS, 0, Payload.EMPTY, /* isLast= */ false)));
 
     private static Map<String, String> recorded() {
         try (InputStream found = Objects.requireNonNull(FormatSamplesTest.class.getResourceAsStream("format-0.txt"))) {

@@ -17,11 +17,14 @@ import io.headgate.replica.protocol.PeerMessage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Checks the encoding and decoding of messages between members. */
 final class PeerCodecTest {
-    private static final List<PeerMessage> SAMPLES = FormatSamples.MESSAGES;
+    private static final List<PeerMessage> SAMPLES = Stream.concat(
+                    FormatSamples.MESSAGES.stream(), FormatSamplesTest.LATER_MESSAGES.stream())
+            .toList();
 
     @Test
     void everyMessageComesBackAsItWasSent() {

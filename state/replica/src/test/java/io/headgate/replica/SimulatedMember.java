@@ -558,6 +558,8 @@ public final class SimulatedMember implements Node<ClusterMessage> {
                         PeerMessage.LeaderResponse _,
                         PeerMessage.Reachability _,
                         PeerMessage.Full _,
+                        PeerMessage.LockRequest _,
+                        PeerMessage.LockResponse _,
                         PeerMessage.PagesFull _,
                         PeerMessage.FetchState _,
                         PeerMessage.FetchedState _,

@@ -10,13 +10,13 @@ import java.util.stream.Stream;
 
 /** Builds the reply to {@link LockCall.Inspect}. */
 final class LockListing {
-    private record Row(LockOwner owner, LockQueue queue) {}
+    private record Row(LockOwnerState owner, LockQueue queue) {}
 
     private LockListing() {}
 
-    static LockReply of(Collection<LockOwner> waiters, Collection<LockOwner> owners, int limit, long nowNanos) {
-        Stream<Row> held = owners.stream()
-                .flatMap(owner -> owner.holds.keySet().stream().map(queue -> new Row(owner, queue)));
+    static LockReply of(Collection<LockOwnerState> waiters, Collection<LockOwnerState> owners, int limit, long nowNanos) {
+        Stream<Row> held =
+                owners.stream().flatMap(owner -> owner.holds.keySet().stream().map(queue -> new Row(owner, queue)));
         return new LockReply.Listing(Stream.concat(waiters.stream().flatMap(LockListing::waitAndBlockers), held)
                 .distinct()
                 .limit(limit)
@@ -24,20 +24,20 @@ final class LockListing {
                 .toList());
     }
 
-    private static Stream<Row> waitAndBlockers(LockOwner waiter) {
+    private static Stream<Row> waitAndBlockers(LockOwnerState waiter) {
         Wait wait = waiter.wait;
         return wait == null
                 ? Stream.of()
                 : Stream.concat(Stream.of(waiter), blockers(wait)).map(owner -> new Row(owner, wait.queue));
     }
 
-    private static Stream<LockOwner> blockers(Wait wait) {
-        Set<LockOwner> blockers = new LinkedHashSet<>(wait.queue.holdersBlocking(wait, LockEntry.MAX_BLOCKERS));
+    private static Stream<LockOwnerState> blockers(Wait wait) {
+        Set<LockOwnerState> blockers = new LinkedHashSet<>(wait.queue.holdersBlocking(wait, LockEntry.MAX_BLOCKERS));
         wait.queue.waitsBlocking(wait, LockEntry.MAX_BLOCKERS).forEach(earlier -> blockers.add(earlier.owner));
         return blockers.stream().limit(LockEntry.MAX_BLOCKERS);
     }
 
-    private static LockEntry entry(LockOwner owner, LockQueue queue, long nowNanos) {
+    private static LockEntry entry(LockOwnerState owner, LockQueue queue, long nowNanos) {
         Wait wait = owner.wait;
         if (wait == null || wait.queue != queue) {
             return new LockEntry(queue.resource, owner.processId, owner.modesOn(queue), 0, 0, List.of());

@@ -16,18 +16,18 @@ final class LockQueue {
     /** The modes of one owner, never 0, in a doubly linked list. */
     static final class Hold {
         int modes;
-        private final LockOwner owner;
+        private final LockOwnerState owner;
         private @Nullable Hold previous;
         private @Nullable Hold next;
 
-        private Hold(LockOwner owner) {
+        private Hold(LockOwnerState owner) {
             this.owner = owner;
         }
     }
 
     /** A place in the queue. */
     static final class Wait {
-        final LockOwner owner;
+        final LockOwnerState owner;
         final LockQueue queue;
         final LockItem item;
         final long sinceNanos;
@@ -35,7 +35,7 @@ final class LockQueue {
         /** The earlier waits that this one no longer yields to, because that would close a cycle. */
         final Set<Wait> passed = new HashSet<>();
 
-        private Wait(LockOwner owner, LockQueue queue, LockItem item, long sinceNanos) {
+        private Wait(LockOwnerState owner, LockQueue queue, LockItem item, long sinceNanos) {
             this.owner = owner;
             this.queue = queue;
             this.item = item;
@@ -104,8 +104,8 @@ final class LockQueue {
         return false;
     }
 
-    List<LockOwner> holdersBlocking(Wait wait, int limit) {
-        List<LockOwner> found = new ArrayList<>();
+    List<LockOwnerState> holdersBlocking(Wait wait, int limit) {
+        List<LockOwnerState> found = new ArrayList<>();
         for (Hold hold = first; hold != null && found.size() < limit; hold = hold.next) {
             if (hold.owner != wait.owner && (hold.modes & wait.item.conflicts()) != 0) {
                 found.add(hold.owner);
@@ -124,7 +124,7 @@ final class LockQueue {
         return found;
     }
 
-    void enqueue(LockOwner owner, LockItem item, long nowNanos) {
+    void enqueue(LockOwnerState owner, LockItem item, long nowNanos) {
         if (waits.isEmpty()) {
             waits = new ArrayList<>();
         }
@@ -140,7 +140,7 @@ final class LockQueue {
     }
 
     /** Replaces the modes that an owner holds. */
-    void assign(LockOwner owner, int modes) {
+    void assign(LockOwnerState owner, int modes) {
         Hold hold = owner.holds.get(this);
         if (hold == null) {
             hold = link(owner);
@@ -153,7 +153,7 @@ final class LockQueue {
         }
     }
 
-    private Hold link(LockOwner owner) {
+    private Hold link(LockOwnerState owner) {
         var hold = new Hold(owner);
         if (first != null) {
             first.previous = hold;

@@ -62,7 +62,7 @@ public final class LockService {
         });
     }
 
-    /** Like {@link #callAsync}, without a timer: {@link #tick} ends a poll. */
+    /** Like {@link #callAsync}, without a timer: the caller ends a poll with {@link #endPoll}. */
     public CompletableFuture<LockReply> submit(LockCall call) {
         var reply = new CompletableFuture<LockReply>();
         if (!step(open -> open.call(call, reply, nanoTime.getAsLong()))) {
@@ -80,9 +80,9 @@ public final class LockService {
         };
     }
 
-    /** Removes expired owners, and ends the polls that are due. */
-    public void tick() {
-        step(open -> open.tick(nanoTime.getAsLong()));
+    /** Removes expired owners, as every call also does. */
+    public void expireOwners() {
+        step(open -> open.advanceTo(nanoTime.getAsLong()));
     }
 
     /** Discards the table. Waiters and later requests for locks get {@link LockReply.Lost}. */
@@ -97,7 +97,8 @@ public final class LockService {
         return table == null ? LockTable.Usage.NONE : table.usage();
     }
 
-    private void endPoll(LockCall call, CompletableFuture<LockReply> reply) {
+    /** Completes the future that {@link #submit} returned for a call, unless it has its reply. */
+    public void endPoll(LockCall call, CompletableFuture<LockReply> reply) {
         if (call instanceof LockCall.Acquire acquire) {
             step(open -> open.endPoll(acquire.owner(), reply, nanoTime.getAsLong()));
         }

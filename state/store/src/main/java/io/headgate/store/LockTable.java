@@ -43,17 +43,16 @@ public final class LockTable<C> {
 
     /** An {@link LockCall.Acquire} in progress. */
     private final class Request {
-        final LockOwner owner;
+        final LockOwnerState owner;
         final LockCall.Acquire call;
         final long reservedBytes;
-        final long replyAtNanos;
         int grantedCount;
 
         /** Null once it has a reply. */
         @Nullable
         C caller;
 
-        Request(LockOwner owner, LockCall.Acquire call, C caller) {
+        Request(LockOwnerState owner, LockCall.Acquire call, C caller) {
             this.owner = owner;
             this.call = call;
             this.caller = caller;
@@ -62,7 +61,6 @@ public final class LockTable<C> {
                 bytes += ENTRY_BYTES + item.resource().size();
             }
             reservedBytes = bytes;
-            replyAtNanos = nowNanos + call.waitMillis() * 1_000_000L;
         }
 
         void reply(LockReply reply) {
@@ -82,10 +80,10 @@ public final class LockTable<C> {
     private final Map<Bytes, LockQueue> queues = new HashMap<>();
 
     /** In the order of their expiry. */
-    private final SequencedMap<Long, LockOwner> owners = new LinkedHashMap<>();
+    private final SequencedMap<Long, LockOwnerState> owners = new LinkedHashMap<>();
 
     /** Between calls, those of the owners that wait. */
-    private final Map<LockOwner, Request> requests = new LinkedHashMap<>();
+    private final Map<LockOwnerState, Request> requests = new LinkedHashMap<>();
 
     /** The queues in which a waiter may have become grantable. Empty between calls. */
     private final SequencedSet<LockQueue> changed = new LinkedHashSet<>();
@@ -105,7 +103,7 @@ public final class LockTable<C> {
         return new Usage(heldCount, requests.size());
     }
 
-    /** Executes a call. Only a wait is replied to later. */
+    /** Executes a call. Only a wait is replied to later, at the latest by {@link #endPoll}. */
     void call(LockCall call, C caller, long now) {
         advanceTo(now);
         switch (call) {
@@ -123,16 +121,6 @@ public final class LockTable<C> {
         grantWaiters();
     }
 
-    /** Removes expired owners, and ends the polls that are due. */
-    void tick(long now) {
-        advanceTo(now);
-        for (Request request : requests.values()) {
-            if (request.replyAtNanos - now <= 0) {
-                request.reply(request.blocked());
-            }
-        }
-    }
-
     /** Ends one caller's poll, unless it has its reply. */
     void endPoll(long owner, C caller, long now) {
         advanceTo(now);
@@ -147,10 +135,11 @@ public final class LockTable<C> {
         requests.values().forEach(request -> request.reply(new LockReply.Lost()));
     }
 
-    private void advanceTo(long now) {
+    /** Removes the owners that have expired. */
+    void advanceTo(long now) {
         nowNanos = now;
         while (!owners.isEmpty()) {
-            LockOwner oldest = owners.sequencedValues().getFirst();
+            LockOwnerState oldest = owners.sequencedValues().getFirst();
             if (now - oldest.renewedAtNanos < OWNER_TTL_NANOS) {
                 break;
             }
@@ -159,8 +148,8 @@ public final class LockTable<C> {
         grantWaiters();
     }
 
-    private @Nullable LockOwner renew(Long id) {
-        LockOwner owner = owners.get(id);
+    private @Nullable LockOwnerState renew(Long id) {
+        LockOwnerState owner = owners.get(id);
         if (owner != null) {
             owner.renewedAtNanos = nowNanos;
             owners.putLast(id, owner);
@@ -169,7 +158,7 @@ public final class LockTable<C> {
     }
 
     private LockReply probe(LockCall.Acquire call) {
-        LockOwner owner = owners.get(call.owner());
+        LockOwnerState owner = owners.get(call.owner());
         for (int i = 0; i < call.items().size(); i++) {
             LockItem item = call.items().get(i);
             LockQueue queue = queues.get(item.resource());
@@ -182,10 +171,10 @@ public final class LockTable<C> {
 
     private void acquire(LockCall.Acquire call, C caller) {
         if (call.sequence() == 0 && !owners.containsKey(call.owner()) && usedBytes + ENTRY_BYTES <= maxBytes) {
-            owners.put(call.owner(), new LockOwner(call.owner(), call.processId()));
+            owners.put(call.owner(), new LockOwnerState(call.owner(), call.processId()));
             usedBytes += ENTRY_BYTES;
         }
-        LockOwner owner = renew(call.owner());
+        LockOwnerState owner = renew(call.owner());
         if (owner == null) {
             replies.accept(caller, call.sequence() == 0 ? new LockReply.Full() : new LockReply.Lost());
         } else if (call.sequence() < owner.sequence) {
@@ -239,7 +228,7 @@ public final class LockTable<C> {
 
     /** Acquires the remaining items of a request whose owner is in no queue. */
     private void proceed(Request request) {
-        LockOwner owner = request.owner;
+        LockOwnerState owner = request.owner;
         List<LockItem> items = request.call.items();
         for (; request.grantedCount < items.size(); request.grantedCount++) {
             LockItem item = items.get(request.grantedCount);
@@ -259,7 +248,7 @@ public final class LockTable<C> {
         finish(request, new LockReply.Granted(revision));
     }
 
-    private void breakCycles(LockOwner requester) {
+    private void breakCycles(LockOwnerState requester) {
         for (Wait wait = requester.wait; wait != null; wait = requester.wait) {
             List<Wait> cycle = WaitGraph.deadlock(wait);
             if (cycle.isEmpty()) {
@@ -312,7 +301,7 @@ public final class LockTable<C> {
         request.reply(reply);
     }
 
-    private void leaveQueue(LockOwner owner) {
+    private void leaveQueue(LockOwnerState owner) {
         Wait wait = owner.wait;
         if (wait != null) {
             wait.queue.dequeue(wait);
@@ -322,7 +311,7 @@ public final class LockTable<C> {
     }
 
     private LockReply release(LockCall.Release call) {
-        LockOwner owner = renew(call.owner());
+        LockOwnerState owner = renew(call.owner());
         if (owner != null && call.sequence() < owner.sequence) {
             return new LockReply.Granted(revision);
         }
@@ -346,14 +335,14 @@ public final class LockTable<C> {
 
     private LockReply end(LockCall.End call) {
         revision = Math.max(revision, call.revision());
-        LockOwner owner = owners.get(call.owner());
+        LockOwnerState owner = owners.get(call.owner());
         if (owner != null) {
             remove(owner);
         }
         return new LockReply.Granted(revision);
     }
 
-    private void remove(LockOwner owner) {
+    private void remove(LockOwnerState owner) {
         Request request = requests.get(owner);
         if (request != null) {
             finish(request, new LockReply.Lost());
@@ -365,14 +354,14 @@ public final class LockTable<C> {
         usedBytes -= ENTRY_BYTES;
     }
 
-    private void clear(LockOwner owner, LockQueue queue, int modes) {
+    private void clear(LockOwnerState owner, LockQueue queue, int modes) {
         assign(owner, queue, owner.modesOn(queue) & ~modes);
         if (!queue.waits().isEmpty()) {
             changed.add(queue);
         }
     }
 
-    private void assign(LockOwner owner, LockQueue queue, int modes) {
+    private void assign(LockOwnerState owner, LockQueue queue, int modes) {
         int before = owner.holds.size();
         queue.assign(owner, modes);
         int added = owner.holds.size() - before;

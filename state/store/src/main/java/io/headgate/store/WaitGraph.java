@@ -47,7 +47,7 @@ final class WaitGraph {
 
     private static List<Wait> hardEdges(Wait from) {
         List<Wait> edges = new ArrayList<>();
-        for (LockOwner holder : from.queue.holdersBlocking(from, Integer.MAX_VALUE)) {
+        for (LockOwnerState holder : from.queue.holdersBlocking(from, Integer.MAX_VALUE)) {
             if (holder.wait != null) {
                 edges.add(holder.wait);
             }

@@ -50,6 +50,9 @@ import io.headgate.server.testing.RunningNode;
 import io.headgate.store.Bytes;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.IsolationLevel;
+import io.headgate.store.LockCall;
+import io.headgate.store.LockItem;
+import io.headgate.store.LockReply;
 import io.headgate.store.MemberStore;
 import io.headgate.store.Unavailable;
 import io.headgate.telemetry.EventLog;
@@ -108,6 +111,11 @@ class CoordinationTableTest {
                     store.begin(IsolationLevel.SERIALIZABLE).get(KEY).isPresent();
                 case READ -> store.get(KEY).isPresent();
                 case WRITE -> store.put(KEY, Bytes.of("other")) > 0;
+                case LOCK -> {
+                    var item = new LockItem(KEY, 1, 1, /* isFair= */ true);
+                    var call = new LockCall.Acquire(1, 0, 1, List.of(item), LockCall.Policy.NO_WAIT, 0);
+                    yield store.lock(call) instanceof LockReply.Granted;
+                }
                 case CONFIGURE -> configures(store);
                 case ADMIT -> admits();
                 case DIVIDE -> divides(store);

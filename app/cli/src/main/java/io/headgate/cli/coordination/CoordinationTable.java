@@ -46,6 +46,11 @@ public enum CoordinationTable {
             Needs.COMMITMENT,
             "an entry of the replicated log",
             "only on the side with a quorum"),
+    LOCK(
+            "lock a row or table in SQL",
+            Needs.ORDER,
+            "a table in the leader's memory",
+            "only on the side with a quorum; locks expire after 10 s"),
     CONFIGURE(
             "change the configuration, drain a site",
             Needs.COMMITMENT,
@@ -166,7 +171,7 @@ public enum CoordinationTable {
                 new StateGuarantee<>(StandardObjects.growingCounter(), "stays superseded", (a, b) -> a <= b);
             case COUNT -> new StateGuarantee<>(StandardObjects.growingCounter(), "stays used", (a, b) -> a <= b);
             case READ -> ConsistencyModel.LINEARIZABLE.of(StandardObjects.register(2));
-            case WRITE, DIVIDE, BAN, CLAIM_REFRESH, SCALE, ORDER_CERTIFICATE, DELIVER, DRILL ->
+            case WRITE, LOCK, DIVIDE, BAN, CLAIM_REFRESH, SCALE, ORDER_CERTIFICATE, DELIVER, DRILL ->
                 ConsistencyModel.LINEARIZABLE.of(StandardObjects.lease());
             case CONFIGURE, PUBLISH -> ConsistencyModel.SEQUENTIAL.of(StandardObjects.log(3));
             case ADMIT -> StandardSpecifications.shares(2);

@@ -47,6 +47,7 @@ public enum MethodRule {
         CHECKED_BY_HANDLER.add(rules, "v3lockpb.Lock", "Lock", "Unlock");
         CHECKED_BY_HANDLER.add(rules, "v3electionpb.Election", "Campaign", "Proclaim", "Leader", "Observe", "Resign");
         CHECKED_BY_HANDLER.add(rules, "headgate.v1.Transactions", "Commit");
+        CHECKED_BY_HANDLER.add(rules, "headgate.v1.Locks", "Call", "Validate");
         USER.add(rules, "headgate.v1.Transactions", "Begin");
         USER.add(rules, "etcdserverpb.Cluster", "MemberList");
         // Raising or clearing an alarm is a command, which needs root when it is applied.

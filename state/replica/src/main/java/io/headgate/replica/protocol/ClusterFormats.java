@@ -44,6 +44,9 @@ public final class ClusterFormats {
     /** The format in which the event store tracks external logs, lost events and its clock. */
     public static final int TRACKING = 3;
 
+    /** The format in which members forward calls to the leader's lock table. */
+    public static final int LOCKS = 3;
+
     /**
      * The format to which a cluster upgrades: the newest one that adds a feature. Each upgrade rules out a downgrade to
      * older releases, and starts a new log segment.
@@ -103,6 +106,7 @@ public final class ClusterFormats {
             case PeerMessage.LeaderRequest(var _, var request) -> since(request);
             case PeerMessage.LeaderResponse(var _, var response) -> since(response);
             case PeerMessage.Relayed(var _, var _, var inner) -> since(inner);
+            case PeerMessage.LockRequest _, PeerMessage.LockResponse _ -> LOCKS;
             case PeerMessage.PagesFull _, PeerMessage.FetchState _, PeerMessage.FetchedState _ -> PAGED;
             case PeerMessage.Forward _, PeerMessage.Reachability _, PeerMessage.Full _, PeerMessage.Removed _ -> 0;
         };

@@ -11,6 +11,8 @@ import io.headgate.consensus.Vote;
 import io.headgate.replica.protocol.PeerMessage.RequestBody;
 import io.headgate.replica.protocol.PeerMessage.ResponseBody;
 import io.headgate.store.ChangeRefused;
+import io.headgate.store.CodecException;
+import io.headgate.store.LockCodec;
 import io.headgate.store.MembershipChange;
 import io.headgate.store.Unavailable;
 import io.netty.buffer.ByteBuf;
@@ -72,6 +74,8 @@ public final class PeerCodec {
     private static final byte FETCH_STATE = 27;
     private static final byte FETCHED_STATE = 28;
     private static final byte PAGES_FULL = 29;
+    private static final byte LOCK_REQUEST = 30;
+    private static final byte LOCK_RESPONSE = 31;
 
     private static final byte READ_INDEX = 1;
     private static final byte KEEP_ALIVE = 2;
@@ -140,6 +144,14 @@ public final class PeerCodec {
                 members(heard, into);
                 members(reached, into);
             }
+            case PeerMessage.LockRequest(var id, var call) ->
+                encode(
+                        Payload.of(LockCodec.encode(call)),
+                        into.writeByte(LOCK_REQUEST).writeLong(id));
+            case PeerMessage.LockResponse(var id, var reply) ->
+                encode(
+                        Payload.of(LockCodec.encode(reply)),
+                        into.writeByte(LOCK_RESPONSE).writeLong(id));
             case PeerMessage.Removed() -> into.writeByte(REMOVED);
             case PeerMessage.Full() -> into.writeByte(FULL);
             case PeerMessage.PagesFull() -> into.writeByte(PAGES_FULL);
@@ -317,7 +329,7 @@ public final class PeerCodec {
                 throw new MalformedDataException("a peer message has " + frame.readableBytes() + " trailing bytes");
             }
             return message;
-        } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
+        } catch (IndexOutOfBoundsException | IllegalArgumentException | CodecException e) {
             throw new MalformedDataException("malformed peer message: " + e);
         }
     }
@@ -331,6 +343,12 @@ public final class PeerCodec {
             }
             case LEADER_REQUEST -> new PeerMessage.LeaderRequest(frame.readLong(), request(frame));
             case LEADER_RESPONSE -> new PeerMessage.LeaderResponse(frame.readLong(), response(frame));
+            case LOCK_REQUEST ->
+                new PeerMessage.LockRequest(
+                        frame.readLong(), LockCodec.decodeCall(payload(frame).buffer()));
+            case LOCK_RESPONSE ->
+                new PeerMessage.LockResponse(
+                        frame.readLong(), LockCodec.decodeReply(payload(frame).buffer()));
             case REACHABILITY -> reachability(members(frame), members(frame));
             case REMOVED -> new PeerMessage.Removed();
             case FULL -> new PeerMessage.Full();

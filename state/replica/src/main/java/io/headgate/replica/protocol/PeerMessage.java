@@ -4,6 +4,8 @@ import io.headgate.consensus.PaxosMessage;
 import io.headgate.consensus.Payload;
 import io.headgate.consensus.SnapshotPart;
 import io.headgate.store.ChangeRefused;
+import io.headgate.store.LockCall;
+import io.headgate.store.LockReply;
 import io.headgate.store.MembershipChange;
 import io.headgate.store.Unavailable;
 import java.util.Collections;
@@ -27,6 +29,12 @@ public sealed interface PeerMessage {
 
     /** The response to the {@link LeaderRequest} with the same id. */
     record LeaderResponse(long id, ResponseBody response) implements PeerMessage {}
+
+    /** A call to the leader's lock table. It is resent like a {@link LeaderRequest}. */
+    record LockRequest(long id, LockCall call) implements PeerMessage {}
+
+    /** The reply to the {@link LockRequest} with the same id. */
+    record LockResponse(long id, LockReply reply) implements PeerMessage {}
 
     /** Notifies a member of its removal. The only message sent on a connection that its recipient opened. */
     record Removed() implements PeerMessage {}

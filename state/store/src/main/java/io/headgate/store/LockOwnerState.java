@@ -5,7 +5,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The state of one client of a {@link LockTable}. Confined to that table. */
-final class LockOwner {
+final class LockOwnerState {
     final long id;
     final int processId;
     final Map<LockQueue, LockQueue.Hold> holds = new LinkedHashMap<>();
@@ -18,7 +18,7 @@ final class LockOwner {
     /** Its place in a queue; null unless it waits. */
     LockQueue.@Nullable Wait wait;
 
-    LockOwner(long id, int processId) {
+    LockOwnerState(long id, int processId) {
         this.id = id;
         this.processId = processId;
     }
