@@ -3,12 +3,12 @@ package io.headgate.sql.bind;
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** The entries of {@code FROM} that the expressions of one query level can see at the moment. */
 final class FromScope {
@@ -48,11 +48,12 @@ final class FromScope {
     }
 
     List<Item> visibleItems() {
-        return isLateral
-                ? items
-                : items.stream()
-                        .filter(item -> item.lateral() == Lateral.NOT_NEEDED)
-                        .toList();
+        if (isLateral) {
+            return items;
+        }
+        var visible = new ArrayList<>(items);
+        visible.removeIf(item -> item.lateral() != Lateral.NOT_NEEDED);
+        return visible;
     }
 
     void replace(List<Item> others) {
@@ -69,8 +70,11 @@ final class FromScope {
     }
 
     void add(List<Item> added, Lateral rule) {
-        replace(Stream.concat(items.stream(), added.stream().map(item -> item.with(rule)))
-                .toList());
+        var all = new ArrayList<>(items);
+        for (Item item : added) {
+            all.add(item.with(rule));
+        }
+        replace(all);
     }
 
     boolean hasDeclared(String name) {

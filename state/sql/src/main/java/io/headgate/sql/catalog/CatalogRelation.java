@@ -19,7 +19,12 @@ public sealed interface CatalogRelation
     }
 
     default Optional<ColumnDefinition> column(String name) {
-        return columns().stream().filter(column -> column.name().equals(name)).findFirst();
+        for (ColumnDefinition column : columns()) {
+            if (column.name().equals(name)) {
+                return Optional.of(column);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns the column with a number, which must exist. */

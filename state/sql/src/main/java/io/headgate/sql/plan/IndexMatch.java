@@ -85,11 +85,12 @@ record IndexMatch(
     }
 
     double rangeCount() {
-        return equal.stream()
-                .filter(each -> each.test() == KeyCondition.Test.ANY)
-                .mapToDouble(each -> RowEstimator.length(each.value()))
-                .findFirst()
-                .orElse(1);
+        for (KeyCondition each : equal) {
+            if (each.test() == KeyCondition.Test.ANY) {
+                return RowEstimator.length(each.value());
+            }
+        }
+        return 1;
     }
 
     /** Returns the share of the index's entries that are in the ranges. */

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** The positions of variables in the rows of an operator. Several variables can share a position. Immutable. */
 final class RowLayout {
@@ -53,8 +52,9 @@ final class RowLayout {
     RowLayout concat(RowLayout right) {
         var both = new HashMap<>(positions);
         right.positions.forEach((variable, position) -> both.putIfAbsent(variable, width() + position));
-        return new RowLayout(
-                both, Stream.concat(types.stream(), right.types.stream()).toList());
+        var allTypes = new ArrayList<>(types);
+        allTypes.addAll(right.types);
+        return new RowLayout(both, allTypes);
     }
 
     RowLayout append(List<PlanVariable> variables) {

@@ -23,6 +23,7 @@ import io.headgate.sql.type.DataType;
 import io.headgate.sql.type.Types;
 import io.headgate.sql.value.ValueCodec;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -155,13 +156,19 @@ final class ScanPlanner {
             boolean isBackward,
             List<Expr> filter) {
         Set<PlanVariable> filtered = finder.facts().variables(filter);
-        var columns = new ArrayList<>(
-                scan.outputs().stream().filter(filtered::contains).toList());
+        var columns = new ArrayList<PlanVariable>();
+        var afterFilter = new ArrayList<PlanVariable>();
+        for (PlanVariable column : scan.outputs()) {
+            if (filtered.contains(column)) {
+                columns.add(column);
+            } else if (demand.needed().contains(column)) {
+                afterFilter.add(column);
+            }
+        }
         int filterCount = columns.size();
-        scan.outputs().stream()
-                .filter(column -> demand.needed().contains(column) && !filtered.contains(column))
-                .forEach(columns::add);
-        int[] numbers = columns.stream().mapToInt(this::columnNumber).toArray();
+        columns.addAll(afterFilter);
+        int[] numbers = new int[columns.size()];
+        Arrays.setAll(numbers, i -> columnNumber(columns.get(i)));
         RowLayout layout = RowLayout.of(columns);
         var unindexed = new ArrayList<>(filter);
         String label = "Seq Scan";

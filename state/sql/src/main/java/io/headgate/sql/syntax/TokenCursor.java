@@ -20,7 +20,7 @@ final class TokenCursor {
             Set.of("union", "intersect", "except", "order", "limit", "offset", "fetch", "for");
 
     private final String text;
-    private final List<SqlToken> tokens;
+    private final SqlToken[] tokens;
     private final BitSet queryParentheses = new BitSet();
     private int index;
     private int depth;
@@ -31,7 +31,7 @@ final class TokenCursor {
 
     TokenCursor(String text) {
         this.text = text;
-        this.tokens = SqlLexer.tokens(text);
+        this.tokens = SqlLexer.tokens(text).toArray(SqlToken[]::new);
         classifyParentheses();
     }
 
@@ -41,7 +41,7 @@ final class TokenCursor {
      */
     private void classifyParentheses() {
         var open = new ArrayDeque<Integer>();
-        for (index = 0; index < tokens.size(); index++) {
+        for (index = 0; index < tokens.length; index++) {
             if (at("(")) {
                 open.push(index);
                 if (open.size() > SqlLimits.MAX_DEPTH) {
@@ -66,7 +66,7 @@ final class TokenCursor {
     }
 
     SqlToken peek(int ahead) {
-        return tokens.get(Math.min(index + ahead, tokens.size() - 1));
+        return tokens[Math.min(index + ahead, tokens.length - 1)];
     }
 
     SqlToken next() {
@@ -91,6 +91,10 @@ final class TokenCursor {
         return peek().kind() == kind;
     }
 
+    boolean at(String symbol) {
+        return peek().is(symbol);
+    }
+
     /** Returns whether the given symbols come next, in this order. */
     boolean at(String... symbols) {
         for (int i = 0; i < symbols.length; i++) {
@@ -107,6 +111,12 @@ final class TokenCursor {
 
     boolean atParenthesizedQuery() {
         return queryParentheses.get(index);
+    }
+
+    boolean accept(String symbol) {
+        boolean found = at(symbol);
+        index += found ? 1 : 0;
+        return found;
     }
 
     /** Consumes all the symbols, or none. */
@@ -294,7 +304,7 @@ final class TokenCursor {
 
     /** Returns the offset after the last consumed token. */
     int consumedEnd() {
-        return tokens.get(index - 1).end();
+        return tokens[index - 1].end();
     }
 
     /** Returns the text from a position to the end of the last consumed token. */

@@ -76,6 +76,9 @@ public final class UntypedValues {
 
     /** Returns the types of the parameters once the whole statement is bound. */
     public List<DataType> parameterTypes() {
+        if (parameterTypes.isEmpty()) {
+            return List.of();
+        }
         openParameters.entrySet().stream()
                 .filter(use -> parameterTypes.get(use.getKey().index()) != Types.UNKNOWN)
                 .min(Map.Entry.comparingByValue())
