@@ -88,7 +88,7 @@ class ArchitectureTest {
             grpcjson          | ''                              | com.google io.grpc io.netty org.slf4j tools.jackson
             bbolt             | ''                              | ''
             sql               | store libc                      | ''
-            pgwire            | sql pki                         | javax.net javax.security org.slf4j
+            pgwire            | sql pki                         | javax.net javax.security jdk.net org.slf4j
             http              | ''                              | ''
             balance           | ''                              | javax.crypto
             limit             | ''                              | javax.crypto

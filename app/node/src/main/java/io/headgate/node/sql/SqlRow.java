@@ -5,6 +5,7 @@ import static io.headgate.telemetry.ColumnOutput.gauge;
 import static io.headgate.telemetry.StatusColumn.count;
 import static io.headgate.telemetry.StatusColumn.flag;
 import static io.headgate.telemetry.StatusColumn.items;
+import static io.headgate.telemetry.StatusColumn.optionalText;
 import static io.headgate.telemetry.StatusColumn.text;
 
 import io.headgate.telemetry.Relation;
@@ -59,7 +60,7 @@ public record SqlRow(
                             "readCommitted",
                             "Meaning of READ COMMITTED: statement-snapshots or repeatable-read.",
                             SqlRow::readCommitted),
-                    text(
+                    optionalText(
                             "locale",
                             "Locale of the SQL database; null until a session has seen an object in it.",
                             SqlRow::locale),

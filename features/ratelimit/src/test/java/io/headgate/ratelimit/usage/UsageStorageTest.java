@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.fleet.store.StoreAddress;
+import io.headgate.store.Bytes;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.KeyRange;
 import io.headgate.store.MemberStore;
@@ -99,18 +100,23 @@ class UsageStorageTest {
         }
     }
 
-    @Test
-    void storeIsReadInPagesAndCompactedAMinuteAfterMuchWasWritten() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void storeIsReadInPagesAndCompactedAWhileAfterMuchWasWritten(boolean hasSqlTables) throws IOException {
         try (UsageStorage storage = open("store");
                 var store = new MemberStore(member, Duration.ofSeconds(20))) {
             for (int i = 0; i < 70; i++) {
                 storage.put("value/" + i, new byte[64 << 10]);
             }
             assertThat(storage.range("value/", "value0")).hasSize(70);
+            if (hasSqlTables) {
+                store.put(Bytes.of("/headgate/sql/catalog"), Bytes.of("tables"));
+            }
+            long retentionNanos = TimeUnit.MINUTES.toNanos(hasSqlTables ? 30 : 1);
             storage.reclaim(0);
-            storage.reclaim(TimeUnit.SECONDS.toNanos(59));
+            storage.reclaim(retentionNanos - 1);
             assertThat(store.rangeAt(5, KeyRange.ALL, 1)).isNotEmpty();
-            storage.reclaim(TimeUnit.SECONDS.toNanos(60));
+            storage.reclaim(retentionNanos);
             assertThatThrownBy(() -> store.rangeAt(5, KeyRange.ALL, 1)).isInstanceOf(RefusedException.class);
         }
     }

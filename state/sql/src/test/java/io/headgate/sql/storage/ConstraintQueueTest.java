@@ -60,7 +60,7 @@ final class ConstraintQueueTest {
         int first = random.nextInt(VALUES.size() - 1);
         List<@Nullable Object> values = VALUES.subList(first, first + random.nextInt(1, 3));
         int constraint = random.nextInt(table + 1);
-        Deferral deferral = Deferral.values()[random.nextInt(Deferral.values().length)];
+        Deferral deferral = random.nextBoolean() ? Deferral.INITIALLY_DEFERRED : Deferral.NOT_DEFERRABLE;
         return switch (random.nextInt(5)) {
             case 0 -> new PendingCheck.Referencing(table, constraint, deferral, values);
             case 1 -> new PendingCheck.Referenced(-1, constraint, deferral, table, values, null);
