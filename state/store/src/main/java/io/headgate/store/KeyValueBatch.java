@@ -89,8 +89,8 @@ public final class KeyValueBatch {
         return size == limit || bytes >= FULL_BYTES;
     }
 
-    /** Replaces the contents with the result of a read that had a limit. */
-    void set(List<KeyValue> found, int limit) {
+    /** Replaces the contents with the result of a read that had a limit. Not a stable API. */
+    public void set(List<KeyValue> found, int limit) {
         clear();
         for (KeyValue each : found) {
             int at = append(

@@ -35,7 +35,9 @@ public sealed interface LockCall {
         /** Like {@link #WAIT}, but a deadlock cancels a wait without priority if the cycle has one. */
         WAIT_WITH_PRIORITY,
         /** Like {@link #NO_WAIT}, but acquires nothing, needs no owner and ignores the sequence number. */
-        PROBE
+        PROBE,
+        /** Like {@link #WAIT}, but a deadlock cancels this wait rather than any other. */
+        WAIT_YIELDING
     }
 
     /**

@@ -5,6 +5,7 @@ import io.headgate.store.LockQueue.Wait;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -255,10 +256,7 @@ public final class LockTable<C> {
                 changed.addAll(WaitGraph.reorder(wait));
                 return;
             }
-            Wait victim = cycle.stream()
-                    .filter(member -> requestOf(member).call.policy() != Policy.WAIT_WITH_PRIORITY)
-                    .findFirst()
-                    .orElse(wait);
+            Wait victim = Collections.min(cycle, Comparator.comparingInt(this::priorityOf));
             Collections.rotate(cycle, -cycle.indexOf(victim));
             List<Integer> processIds = cycle.stream()
                     .limit(LockCall.MAX_ENTRIES)
@@ -267,6 +265,14 @@ public final class LockTable<C> {
             Request request = requestOf(victim);
             finish(request, new LockReply.Deadlock(request.grantedCount, processIds));
         }
+    }
+
+    private int priorityOf(Wait wait) {
+        return switch (requestOf(wait).call.policy()) {
+            case WAIT_YIELDING -> 0;
+            case WAIT, NO_WAIT, PROBE -> 1;
+            case WAIT_WITH_PRIORITY -> 2;
+        };
     }
 
     private Request requestOf(Wait wait) {
