@@ -26,12 +26,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Binds a {@code FROM} or {@code USING} clause, and brings its names into scope. */
 final class FromBinder {
-    private record LockedTable(TableDefinition table, PlanVariable rowId, boolean isExclusive) {}
 
     private final QueryLevel level;
     private final StatementState statement;
     private final RowLocks locks;
-    private final List<LockedTable> lockedTables = new ArrayList<>();
+    private final List<LogicalPlan.LockTarget> lockedTables = new ArrayList<>();
     private final List<FromEntry> lockedEntries = new ArrayList<>();
     private int items;
 
@@ -108,11 +107,9 @@ final class FromBinder {
     }
 
     LogicalPlan lock(LogicalPlan input) {
-        LogicalPlan plan = input;
-        for (LockedTable locked : lockedTables) {
-            plan = new LogicalPlan.Lock(plan, locked.table(), locked.rowId(), locked.isExclusive());
-        }
-        return plan;
+        return lockedTables.isEmpty()
+                ? input
+                : new LogicalPlan.Lock(input, List.copyOf(lockedTables), /* recheck= */ null);
     }
 
     static PlanVariable rowId() {
@@ -140,23 +137,25 @@ final class FromBinder {
         RowLocks own = locks.on(alias.name());
         FromSource source = switch (relation(table, statement)) {
             case ViewDefinition view -> view(view, table, own);
-            case SequenceDefinition sequence -> scan(new SequenceTable(sequence), table, alias.name(), null);
+            case SequenceDefinition sequence -> scan(new SequenceTable(sequence), table, alias.name());
             case TableDefinition stored
             when !own.isEmpty() -> {
                 statement.markLocking();
-                lockedTables.add(new LockedTable(stored, rowId(), own.isExclusive()));
-                yield scan(stored, table, alias.name(), lockedTables.getLast().rowId());
+                var scan = new LogicalPlan.Scan(stored, alias.name(), FromEntry.variables(stored), rowId());
+                lockedTables.add(own.on(scan));
+                yield source(scan, table);
             }
-            case CatalogRelation other -> scan(other, table, alias.name(), null);
+            case CatalogRelation other -> scan(other, table, alias.name());
         };
         return noteLocks(source, own);
     }
 
-    private FromSource scan(CatalogRelation relation, FromItem.Table table, String name, @Nullable PlanVariable rowId) {
-        List<PlanVariable> columns = FromEntry.variables(relation);
-        return FromSource.of(
-                FromEntry.ofRelation(level, relation, table.alias(), columns),
-                new LogicalPlan.Scan(relation, name, columns, rowId));
+    private FromSource scan(CatalogRelation relation, FromItem.Table table, String name) {
+        return source(new LogicalPlan.Scan(relation, name, FromEntry.variables(relation), /* rowId= */ null), table);
+    }
+
+    private FromSource source(LogicalPlan.Scan scan, FromItem.Table table) {
+        return FromSource.of(FromEntry.ofRelation(level, scan.table(), table.alias(), scan.columns()), scan);
     }
 
     private FromSource view(ViewDefinition view, FromItem.Table table, RowLocks own) {

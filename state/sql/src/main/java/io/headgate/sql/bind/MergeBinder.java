@@ -8,6 +8,7 @@ import io.headgate.sql.logical.Expr;
 import io.headgate.sql.logical.LogicalPlan;
 import io.headgate.sql.logical.PlanVariable;
 import io.headgate.sql.logical.RowChange;
+import io.headgate.sql.storage.lock.RowLockMode;
 import io.headgate.sql.syntax.tree.SqlQuery;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -55,7 +56,10 @@ final class MergeBinder {
                 source.plan().get(),
                 table.plan().get(),
                 on);
-        return target.returning(List.of()).above(join, new RowChange.Merge(rowId, actions));
+        return target.returning(List.of())
+                .above(
+                        RowLocks.forChange(join, scan, RowLockMode.WRITE, /* isOptional= */ inserts),
+                        new RowChange.Merge(rowId, actions));
     }
 
     private RowChange.MergeAction action(SqlQuery.MergeClause clause) {

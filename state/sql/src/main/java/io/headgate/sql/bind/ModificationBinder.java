@@ -10,6 +10,7 @@ import io.headgate.sql.logical.Expr;
 import io.headgate.sql.logical.LogicalPlan;
 import io.headgate.sql.logical.PlanVariable;
 import io.headgate.sql.logical.RowChange;
+import io.headgate.sql.storage.lock.RowLockMode;
 import io.headgate.sql.syntax.tree.FromItem;
 import io.headgate.sql.syntax.tree.SqlExpression;
 import io.headgate.sql.syntax.tree.SqlQuery;
@@ -75,7 +76,10 @@ final class ModificationBinder {
         Expr where = level.condition(update.where(), Clause.WHERE);
         Returning returning = returning(update.returning());
         SetClause set = SetClause.bind(inTable(update.assignments()), table, scan.columns(), level);
-        LogicalPlan input = PlanSteps.extend(PlanSteps.filter(source.get(), where), set.shared());
+        LogicalPlan input = PlanSteps.extend(
+                RowLocks.forChange(
+                        PlanSteps.filter(source.get(), where), scan, RowLockMode.WRITE, /* isOptional= */ false),
+                set.shared());
         return returning.above(
                 input, new RowChange.Update(Objects.requireNonNull(scan.rowId()), scan.columns(), set.newRow()));
     }
@@ -111,7 +115,8 @@ final class ModificationBinder {
         Expr where = level.condition(delete.where(), Clause.WHERE);
         Returning returning = returning(delete.returning());
         return returning.above(
-                PlanSteps.filter(source.get(), where),
+                RowLocks.forChange(
+                        PlanSteps.filter(source.get(), where), scan, RowLockMode.DELETE, /* isOptional= */ false),
                 new RowChange.Delete(Objects.requireNonNull(scan.rowId()), scan.columns()));
     }
 

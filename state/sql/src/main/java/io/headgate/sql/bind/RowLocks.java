@@ -2,8 +2,11 @@ package io.headgate.sql.bind;
 
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
+import io.headgate.sql.logical.LogicalPlan;
+import io.headgate.sql.storage.lock.RowLockMode;
 import io.headgate.sql.syntax.tree.QualifiedName;
 import io.headgate.sql.syntax.tree.SqlQuery;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -31,8 +34,24 @@ record RowLocks(List<SqlQuery.Locking> clauses) {
         return clauses.isEmpty();
     }
 
-    boolean isExclusive() {
-        return clauses.stream().anyMatch(clause -> clause.strength().compareTo(SqlQuery.LockStrength.SHARE) > 0);
+    /** Returns the lock on a table to which these clauses apply. The strongest mode and wait policy win. */
+    LogicalPlan.LockTarget on(LogicalPlan.Scan scan) {
+        RowLockMode mode = switch (Collections.max(
+                clauses.stream().map(SqlQuery.Locking::strength).toList())) {
+            case KEY_SHARE -> RowLockMode.KEY_SHARE;
+            case SHARE -> RowLockMode.SHARE;
+            case NO_KEY_UPDATE -> RowLockMode.NO_KEY_UPDATE;
+            case UPDATE -> RowLockMode.UPDATE;
+        };
+        SqlQuery.LockWait waitPolicy = Collections.max(
+                clauses.stream().map(SqlQuery.Locking::waitPolicy).toList());
+        return new LogicalPlan.LockTarget(scan, mode, waitPolicy, /* isOptional= */ false);
+    }
+
+    /** Locks the rows of a scan that a statement is about to change. */
+    static LogicalPlan forChange(LogicalPlan input, LogicalPlan.Scan scan, RowLockMode mode, boolean isOptional) {
+        var target = new LogicalPlan.LockTarget(scan, mode, SqlQuery.LockWait.WAIT, isOptional);
+        return new LogicalPlan.Lock(input, List.of(target), /* recheck= */ null);
     }
 
     /** Returns the names after {@code OF}. */

@@ -4,7 +4,10 @@ import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.function.FunctionTable;
 import io.headgate.sql.storage.QueryContext;
+import io.headgate.sql.storage.lock.TableLockMode;
+import io.headgate.sql.syntax.tree.AlterAction;
 import io.headgate.sql.syntax.tree.SchemaStatement;
+import io.headgate.sql.syntax.tree.TableElement;
 import io.headgate.sql.type.DataType;
 import io.headgate.sql.value.ValueContext;
 import java.util.List;
@@ -92,6 +95,23 @@ public final class DdlExecutor {
             case SchemaStatement.Comment _, SchemaStatement.CommentOnColumn _, SchemaStatement.CommentOnConstraint _ ->
                 "COMMENT";
         };
+    }
+
+    /** Returns the mode in which a statement locks the tables whose definitions it changes. */
+    public static TableLockMode lockMode(SchemaStatement statement) {
+        return switch (statement) {
+            case SchemaStatement.CreateIndex _ -> TableLockMode.SHARE;
+            case SchemaStatement.AlterTable alter
+            when alter.actions().stream().allMatch(DdlExecutor::addsForeignKey) -> TableLockMode.SHARE_ROW_EXCLUSIVE;
+            // Rows and index entries do not contain the labels, so their writers can continue.
+            case SchemaStatement.AddEnumLabel _, SchemaStatement.RenameEnumLabel _ -> TableLockMode.ACCESS_SHARE;
+            default -> TableLockMode.ACCESS_EXCLUSIVE;
+        };
+    }
+
+    private static boolean addsForeignKey(AlterAction action) {
+        return action instanceof AlterAction.AddConstraint(var constraint)
+                && constraint.rule() instanceof TableElement.References;
     }
 
     /** Completes a catalog in format 1, whose views have no column types and whose text is as written. */

@@ -65,6 +65,12 @@ public final class SqlLimits {
     /** Attempts to run a statement outside a transaction block that conflicts with others. */
     public static final int STATEMENT_ATTEMPTS = 20;
 
+    /** Row locks of a transaction in one table, each in the heap of the store's leader. One lock replaces more. */
+    public static final int MAX_ROW_LOCKS = 10_000;
+
+    /** Bytes of a row's versions in a transaction that exceeds one commit: a step of it must hold them. */
+    public static final int MAX_SPILLED_ROW_BYTES = 1 << 20;
+
     /** Bytes that a transaction keeps to return to savepoints: it may change one row again and again. */
     public static final int MAX_UNDO_BYTES = 48 << 20;
 

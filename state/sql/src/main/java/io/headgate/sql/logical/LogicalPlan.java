@@ -2,8 +2,11 @@ package io.headgate.sql.logical;
 
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.TableDefinition;
+import io.headgate.sql.storage.lock.RowLockMode;
+import io.headgate.sql.syntax.tree.SqlQuery;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A tree of relational operators. */
@@ -174,8 +177,30 @@ public sealed interface LogicalPlan {
             LogicalPlan initial, LogicalPlan step, PlanVariable workingTable, boolean isAll, List<PlanVariable> outputs)
             implements LogicalPlan {}
 
-    /** {@code FOR UPDATE} or {@code FOR SHARE} of one table. It belongs above the sort, and below the limit. */
-    record Lock(LogicalPlan input, TableDefinition table, PlanVariable rowId, boolean isExclusive) implements Unary {}
+    /**
+     * Locks the rows of some tables, for a locking clause or a change. It belongs above the sort, and below the limit.
+     *
+     * @param recheck the steps of the input that depend on those rows; null until the planner has derived them
+     */
+    record Lock(
+            LogicalPlan input,
+            List<LockTarget> targets,
+            @Nullable List<RecheckStep> recheck) implements Unary {}
+
+    /**
+     * A table whose rows are locked.
+     *
+     * @param isOptional whether a row that has been deleted continues as nulls, as the target of {@code MERGE} does
+     */
+    record LockTarget(Scan scan, RowLockMode mode, SqlQuery.LockWait waitPolicy, boolean isOptional) {
+        public TableDefinition table() {
+            return (TableDefinition) scan.table();
+        }
+
+        public PlanVariable rowId() {
+            return Objects.requireNonNull(scan.rowId());
+        }
+    }
 
     /**
      * Changes a table, once for each input row. {@code RETURNING} is a {@link Project} above it.

@@ -83,7 +83,11 @@ public final class Plans {
             case LogicalPlan.RecursiveUnion n ->
                 new LogicalPlan.RecursiveUnion(
                         p.apply(n.initial()), p.apply(n.step()), n.workingTable(), n.isAll(), n.outputs());
-            case LogicalPlan.Lock n -> new LogicalPlan.Lock(p.apply(n.input()), n.table(), n.rowId(), n.isExclusive());
+            case LogicalPlan.Lock n ->
+                new LogicalPlan.Lock(
+                        p.apply(n.input()),
+                        n.targets(),
+                        n.recheck() == null ? null : each(n.recheck(), step -> step.with(e.apply(step.expression()))));
             case LogicalPlan.Modify n ->
                 new LogicalPlan.Modify(p.apply(n.input()), n.table(), change(n.change(), e), n.stored());
         };

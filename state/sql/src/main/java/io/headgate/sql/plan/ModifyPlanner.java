@@ -13,27 +13,12 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Plans changes and locks of rows. */
+/** Plans changes of rows. */
 final class ModifyPlanner {
     private final PathFinder finder;
 
     ModifyPlanner(PathFinder finder) {
         this.finder = finder;
-    }
-
-    PlanPath lock(LogicalPlan.Lock lock, PathDemand demand) {
-        PlanPath input = finder.path(lock.input(), demand.plus(List.of(lock.rowId())));
-        return input.then(
-                input.rows(),
-                Costs.LOOKUP,
-                (node, rows) -> node.finish(
-                        "LockRows",
-                        ModifyOperator.lock(
-                                rows.node(),
-                                lock.table(),
-                                node.compile(lock.rowId(), rows.layout()),
-                                lock.isExclusive()),
-                        rows.layout()));
     }
 
     PlanPath modify(LogicalPlan.Modify modify, PathDemand demand) {

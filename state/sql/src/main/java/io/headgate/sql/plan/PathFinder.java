@@ -110,7 +110,7 @@ final class PathFinder {
             case LogicalPlan.With with -> new CompoundPlanner(this).with(with, demand);
             case LogicalPlan.CommonTableScan scan -> new CompoundPlanner(this).scan(scan);
             case LogicalPlan.RecursiveUnion union -> new CompoundPlanner(this).recursion(union, demand);
-            case LogicalPlan.Lock lock -> new ModifyPlanner(this).lock(lock, demand);
+            case LogicalPlan.Lock lock -> new LockPlanner(this).lock(lock, demand);
             case LogicalPlan.Modify modify -> new ModifyPlanner(this).modify(modify, demand);
         };
     }

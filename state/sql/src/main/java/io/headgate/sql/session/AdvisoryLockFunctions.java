@@ -13,7 +13,6 @@ import io.headgate.sql.session.locks.AdvisoryKey;
 import io.headgate.sql.session.locks.AdvisoryLocks.LockRequest;
 import io.headgate.sql.session.locks.LockClaim;
 import io.headgate.sql.session.locks.LockClaim.Mode;
-import io.headgate.sql.session.settings.SettingTable;
 import io.headgate.sql.type.RowValue;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -71,7 +70,16 @@ final class AdvisoryLockFunctions {
         if (!tryLock(session, request, isForTransaction)) {
             session.activity().setWaitingForLock(true);
             try {
-                session.locks().await(request, isForTransaction, session.setting(SettingTable.LOCK_TIMEOUT));
+                session.transactions()
+                        .storage()
+                        .locks()
+                        .whileAwaiting(
+                                request.name(),
+                                awaitHolder -> session.locks()
+                                        .await(request, isForTransaction, session.lockTimeoutMillis(), () -> {
+                                            awaitHolder.run();
+                                            session.setWaitingForLock(true);
+                                        }));
             } finally {
                 session.activity().setWaitingForLock(false);
             }

@@ -15,6 +15,8 @@ import io.headgate.sql.session.copy.CopyDecoder;
 import io.headgate.sql.session.copy.CopyOptions;
 import io.headgate.sql.storage.RowExpression;
 import io.headgate.sql.storage.TableWriter;
+import io.headgate.sql.storage.lock.TableLockMode;
+import io.headgate.sql.storage.lock.TransactionLocks;
 import io.headgate.sql.syntax.tree.QualifiedName;
 import io.headgate.sql.syntax.tree.SessionStatement;
 import io.headgate.sql.syntax.tree.SqlExpression;
@@ -88,7 +90,8 @@ final class CopyLoad implements CopyFromClient {
             context.checkMayWrite();
         }
         if (relation instanceof TableDefinition table) {
-            return table;
+            var lock = new TransactionLocks.OnTable(table.oid(), TableLockMode.ROW_EXCLUSIVE);
+            return !table.isTemporary() && context.lockTables(List.of(lock)) ? target(name, context) : table;
         }
         throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "cannot copy to \"" + name.name() + "\"");
     }

@@ -45,10 +45,10 @@ record ExplainCommand(SessionContext context, ExecutableCommand explained, List<
             default -> throw SqlException.unsupported("EXPLAIN of this statement");
         };
         @Nullable Object[] arguments = explained instanceof ExecuteCommand execute ? execute.arguments() : parameters;
-        QueryPlan plan = query.plan();
+        QueryPlan plan = isAnalyze() ? query.prepareToRun() : query.plan();
         var lines = new ArrayList<String>();
         if (isAnalyze()) {
-            query.authorize(plan);
+
             lines.addAll(plan.executable().explainAnalyze(context, context.scope().snapshot, arguments));
             lines.addAll(context.systemTableReads().remarks());
         } else {

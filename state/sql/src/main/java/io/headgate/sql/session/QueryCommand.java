@@ -107,19 +107,31 @@ final class QueryCommand implements ExecutableCommand {
 
     @Override
     public CommandOutput start(@Nullable Object[] parameters) {
-        QueryPlan current = plan();
-        authorize(current);
+        QueryPlan current = prepareToRun();
         return new Execution(
                 current.bound(), current.executable().start(context, context.scope().snapshot, parameters));
     }
 
-    /** Checks that the session may run a plan, and records what it is about to read. */
-    void authorize(QueryPlan current) {
+    /** Checks that the session may run the statement, locks its tables, and returns the plan for them. */
+    QueryPlan prepareToRun() {
+        QueryPlan current = plan();
         if (current.changesStoredTables()) {
             context.checkMayWrite();
         }
+        // A query outside a block is over before a schema change could affect it.
+        if (current.changesStoredTables()
+                || (context.transactions().block() == TransactionControl.Block.EXPLICIT
+                        && context.user().mayWrite())) {
+            while (context.lockTables(current.tableLocks())) {
+                current = plan();
+            }
+        }
+        if (current.changesStoredTables()) {
+            context.allowRestart();
+        }
         context.scope().plan = current;
         context.transactions().recordQuery();
+        return current;
     }
 
     /** Returns the plan for the current catalog. */

@@ -11,10 +11,16 @@ import io.headgate.sql.logical.Exprs;
 import io.headgate.sql.logical.LogicalPlan;
 import io.headgate.sql.logical.Plans;
 import io.headgate.sql.plan.QueryPlanner;
+import io.headgate.sql.storage.lock.TableLockMode;
+import io.headgate.sql.storage.lock.TransactionLocks;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -22,6 +28,7 @@ import java.util.stream.Collectors;
  *
  * @param relations the tables that it reads
  * @param systemTables the names of the system tables among them
+ * @param tableLocks the locks on the stored tables among them, those that it changes first
  * @param changesStoredTables whether it changes or locks rows of a table that is not temporary
  */
 record QueryPlan(
@@ -30,18 +37,28 @@ record QueryPlan(
         ExecutablePlan executable,
         List<CatalogRelation> relations,
         Set<String> systemTables,
-
+        List<TransactionLocks.OnTable> tableLocks,
         boolean changesStoredTables) {
     static QueryPlan of(BoundStatement bound, BindContext context) {
         var relations = new ArrayList<CatalogRelation>();
-        boolean changesStoredTables = false;
+        var modes = new LinkedHashMap<Integer, TableLockMode>();
         for (LogicalPlan node : nodes(bound.plan())) {
             switch (node) {
-                case LogicalPlan.Scan scan -> relations.add(scan.table());
-                case LogicalPlan.Modify modify -> changesStoredTables |= isStored(modify.table());
-                case LogicalPlan.Lock lock -> changesStoredTables |= isStored(lock.table());
+                case LogicalPlan.Scan scan -> {
+                    relations.add(scan.table());
+                    use(scan.table(), TableLockMode.ACCESS_SHARE, modes);
+                }
+                case LogicalPlan.Modify modify -> use(modify.table(), TableLockMode.ROW_EXCLUSIVE, modes);
+                case LogicalPlan.Lock lock ->
+                    lock.targets().forEach(target -> use(target.table(), TableLockMode.ROW_SHARE, modes));
                 default -> {}
             }
+        }
+        var tableLocks = new ArrayList<TransactionLocks.OnTable>(modes.size());
+        boolean changesStoredTables = false;
+        for (Map.Entry<Integer, TableLockMode> each : modes.entrySet()) {
+            tableLocks.add(new TransactionLocks.OnTable(each.getKey(), each.getValue()));
+            changesStoredTables |= each.getValue() != TableLockMode.ACCESS_SHARE;
         }
         return new QueryPlan(
                 context.catalog(),
@@ -52,11 +69,15 @@ record QueryPlan(
                         .filter(SystemTableAdapter.class::isInstance)
                         .map(CatalogRelation::name)
                         .collect(Collectors.toUnmodifiableSet()),
+                tableLocks,
                 changesStoredTables);
     }
 
-    private static boolean isStored(TableDefinition table) {
-        return !table.schema().equals(SchemaCatalog.TEMPORARY);
+    /** Each of the three modes that statements use conflicts with everything that the weaker ones conflict with. */
+    private static void use(CatalogRelation relation, TableLockMode mode, Map<Integer, TableLockMode> modes) {
+        if (relation instanceof TableDefinition table && !table.isTemporary()) {
+            modes.merge(table.oid(), mode, BinaryOperator.maxBy(Comparator.naturalOrder()));
+        }
     }
 
     /** Returns all nodes of a plan, including those of its subqueries. */

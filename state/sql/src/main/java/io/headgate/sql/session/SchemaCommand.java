@@ -63,7 +63,8 @@ final class SchemaCommand implements ExecutableCommand {
 
         context.scope().isSchemaChange = true;
         context.activity().track(operation);
-        context.transaction().setInBlock(transactions.isInBlock());
+        context.allowRestart();
+        context.transaction().tables().setSchemaMode(DdlExecutor.lockMode(statement));
         String tag = DdlExecutor.execute(statement, context, BuiltInFunctions.TABLE, parameters, values);
         if (statement instanceof SchemaStatement.CreateSchema schema) {
             SchemaContents.create(schema, context);

@@ -18,12 +18,16 @@ import io.headgate.sql.session.settings.SettingTable;
 import io.headgate.sql.storage.QueryContext;
 import io.headgate.sql.storage.SessionTransaction;
 import io.headgate.sql.storage.StoredExpressions;
+import io.headgate.sql.storage.lock.AdvisoryLockName;
+import io.headgate.sql.storage.lock.LockSession;
+import io.headgate.sql.storage.lock.TransactionLocks;
 import io.headgate.sql.storage.transaction.SessionHooks;
 import io.headgate.sql.value.ObjectNames;
 import io.headgate.sql.value.SessionSetting;
 import io.headgate.sql.value.SqlLocale;
 import io.headgate.sql.value.datetime.JavaTime;
 import io.headgate.sql.value.datetime.Micros;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -35,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Cached plans refer to this object, so it lives as long as the session. The state of the statement or cursor that
  * is computing is in a {@link StatementScope}.
  */
-final class SessionContext implements QueryContext, ActivityContext, SessionHooks {
+final class SessionContext implements QueryContext, ActivityContext, SessionHooks, LockSession {
     private static final long EPOCH_MICROS = JavaTime.EPOCH_SECOND * Micros.SECOND;
 
     private final NodeResources node;
@@ -66,7 +70,7 @@ final class SessionContext implements QueryContext, ActivityContext, SessionHook
                 guard::cancel,
                 client.disconnect());
         locks = new AdvisoryLocks(node.lockDirectories().get(), guard, node.environment(), client.processId());
-        transactions = new TransactionControl(node.storage().newSession(this), settings, guard, locks, cursors);
+        transactions = new TransactionControl(node.storage().newSession(this, this), settings, guard, locks, cursors);
         catalogs = new SessionCatalogs(this, node);
         settings.set(SettingTable.SESSION_AUTHORIZATION, user.name(), /* isLocal= */ false);
         settings.keepAsStartupValues();
@@ -179,6 +183,49 @@ final class SessionContext implements QueryContext, ActivityContext, SessionHook
     @Override
     public <T> T whileWaiting(Supplier<T> work) {
         return guard.withoutTurn(work);
+    }
+
+    @Override
+    public int processId() {
+        return client.processId();
+    }
+
+    @Override
+    public long lockTimeoutMillis() {
+        return setting(SettingTable.LOCK_TIMEOUT);
+    }
+
+    @Override
+    public void checkDeadline() {
+        guard.checkDeadline();
+    }
+
+    @Override
+    public void setWaitingForLock(boolean isWaiting) {
+        activity.setWaitingForLock(isWaiting);
+    }
+
+    @Override
+    public List<AdvisoryLockName> advisoryLocks() {
+        return locks.held();
+    }
+
+    /** Locks a statement's tables. If it returns true, the statement has a new snapshot and must look them up again. */
+    boolean lockTables(List<TransactionLocks.OnTable> tables) {
+        if (tables.isEmpty() || !transaction().tables().lock(tables, !transactions.hasRunQuery())) {
+            return false;
+        }
+        scope().hasCommand = false;
+        return true;
+    }
+
+    /** Lets the storage start the statement again, which must have had no effect so far. */
+    void allowRestart() {
+        SessionTransaction transaction = transaction();
+        transaction.setInBlock(transactions.isInBlock());
+        if (scope().isRestartable) {
+            transaction.allowRestart();
+        }
     }
 
     @Override

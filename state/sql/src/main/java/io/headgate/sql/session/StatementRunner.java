@@ -7,6 +7,7 @@ import io.headgate.sql.error.SqlState;
 import io.headgate.sql.session.resources.QueryMemoryPool;
 import io.headgate.sql.session.resources.StatementGuard;
 import io.headgate.sql.session.settings.SettingTable;
+import io.headgate.sql.storage.StatementRestart;
 import io.headgate.sql.storage.transaction.StoreErrors;
 import io.headgate.store.RefusedException;
 import io.headgate.store.Unavailable;
@@ -52,7 +53,6 @@ final class StatementRunner {
                 firstMicros = scope.startMicros;
             }
             context.activity().begin(text, transactions.startMicros(), firstMicros);
-            var result = new StreamedResult(this, scope);
             try {
                 enter(scope);
                 if (!command.endsFailure()) {
@@ -62,11 +62,10 @@ final class StatementRunner {
                     long maxNanos = FIRST_BACKOFF_NANOS << Math.min(attempt - 1, MAX_BACKOFF_DOUBLINGS);
                     guard.sleep(context.node().environment().random().nextLong(maxNanos));
                 }
-                result.start(command.start(parameters));
+                StreamedResult result = start(command, parameters, scope);
                 leave();
                 return result;
             } catch (RuntimeException | StackOverflowError | OutOfMemoryError thrown) {
-                result.discard();
                 RuntimeException failure = fail(scope, thrown);
                 boolean isRetried = isAlone
                         && failure instanceof SqlException error
@@ -77,6 +76,29 @@ final class StatementRunner {
                     throw failure;
                 }
                 guard.resume();
+            }
+        }
+    }
+
+    /** Starts a statement, and starts it again within its transaction whenever the storage asks for that. */
+    private StreamedResult start(ExecutableCommand command, @Nullable Object[] parameters, StatementScope scope) {
+        long lockChanges = context.locks().sessionLockChanges();
+        for (int attempt = 1; ; attempt++) {
+            scope.isRestartable = attempt < SqlLimits.STATEMENT_ATTEMPTS;
+            var result = new StreamedResult(this, scope);
+            try {
+                result.start(command.start(parameters));
+                return result;
+            } catch (StatementRestart restart) {
+                result.discard();
+                if (context.locks().sessionLockChanges() != lockChanges) {
+                    throw StoreErrors.conflict();
+                }
+                transactions.restartCommand(restart);
+                scope.hasCommand = false;
+            } catch (RuntimeException | StackOverflowError | OutOfMemoryError thrown) {
+                result.discard();
+                throw thrown;
             }
         }
     }

@@ -16,6 +16,9 @@ final class StatementScope {
 
     boolean isSchemaChange;
 
+    /** Whether the runner can start the statement again. */
+    boolean isRestartable;
+
     /** Null unless a query has started. */
     @Nullable
     QueryPlan plan;

@@ -10,12 +10,12 @@ import io.headgate.sql.error.SqlState;
 import io.headgate.sql.session.TransactionControl.Block;
 import io.headgate.sql.session.settings.SessionSettings;
 import io.headgate.sql.session.settings.SettingTable;
+import io.headgate.sql.storage.lock.TableLockMode;
 import io.headgate.sql.syntax.tree.QualifiedName;
 import io.headgate.sql.syntax.tree.SessionStatement;
 import io.headgate.sql.syntax.tree.SessionStatement.TransactionModes;
 import io.headgate.sql.value.SessionSetting;
 import java.util.Locale;
-import java.util.Set;
 
 /** Executes the statements that begin, configure and end transactions. */
 final class TransactionCommands {
@@ -110,24 +110,25 @@ final class TransactionCommands {
         context.transaction().setConstraints(context, set.names(), set.deferred());
     }
 
-    /**
-     * Transactions never wait for each other. A mode that would keep writers out makes the commit depend on the whole
-     * table instead.
-     */
     void lock(SessionStatement.LockTables lock) {
         transactions.requireBlock("LOCK TABLE");
-        if (!lock.mode().equals("access share")) {
+        TableLockMode mode = TableLockMode.named(lock.mode());
+        if (mode != TableLockMode.ACCESS_SHARE) {
             context.checkWritePermission();
         }
-        boolean excludesWriters = Set.of("share", "share row exclusive", "exclusive", "access exclusive")
-                .contains(lock.mode());
         for (QualifiedName name : lock.tables()) {
-            CatalogRelation relation = RelationNames.resolve(name, context);
-            if (relation instanceof IndexDefinition || relation instanceof SequenceDefinition) {
-                throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "cannot lock relation \"" + name.name() + "\"");
-            }
-            if (excludesWriters && relation instanceof TableDefinition table) {
-                context.transaction().dependOn(table);
+            boolean isOutdated = true;
+            while (isOutdated) {
+                CatalogRelation relation = RelationNames.resolve(name, context);
+                if (relation instanceof IndexDefinition || relation instanceof SequenceDefinition) {
+                    throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "cannot lock relation \"" + name.name() + "\"");
+                }
+                // A user who can only read must not be able to hold up schema changes, and the writers behind them.
+                isOutdated = relation instanceof TableDefinition table
+                        && context.user().mayWrite()
+                        && context.transaction()
+                                .tables()
+                                .lockExplicitly(table, mode, !lock.nowait(), !transactions.hasRunQuery());
             }
         }
     }

@@ -9,7 +9,8 @@ import io.headgate.sql.session.settings.SessionSettings;
 import io.headgate.sql.session.settings.SettingTable;
 import io.headgate.sql.storage.QueryContext;
 import io.headgate.sql.storage.SessionTransaction;
-import io.headgate.store.IsolationLevel;
+import io.headgate.sql.storage.StatementRestart;
+import io.headgate.sql.storage.transaction.SqlIsolation;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -154,7 +155,7 @@ final class TransactionControl {
     }
 
     void recordLockAcquired(boolean hasWaited) {
-        if (storage.isOpen() && staleness != Staleness.LIKELY) {
+        if (storage.isOpen() && !storage.isReadCommitted() && staleness != Staleness.LIKELY) {
             staleness = hasWaited ? Staleness.LIKELY : Staleness.POSSIBLE;
         }
     }
@@ -166,6 +167,8 @@ final class TransactionControl {
         }
         if (!storage.isOpen()) {
             open();
+        } else if (storage.isReadCommitted()) {
+            storage.renewSnapshot();
         }
         if (!isCommandOpen && savepoints.isEmpty() && !cursors.hasUnfinished()) {
             storage.forgetMarks();
@@ -179,9 +182,16 @@ final class TransactionControl {
         if (revision != 0) {
             storage.beginAt(revision);
         } else {
-            boolean isSerializable = settings.get(SettingTable.ISOLATION).equals("serializable");
+            SqlIsolation level = switch (settings.get(SettingTable.ISOLATION)) {
+                case "serializable" -> SqlIsolation.SERIALIZABLE;
+                case "repeatable read" -> SqlIsolation.REPEATABLE_READ;
+                default ->
+                    settings.get(SettingTable.READ_COMMITTED_AS_SNAPSHOT)
+                            ? SqlIsolation.REPEATABLE_READ
+                            : SqlIsolation.READ_COMMITTED;
+            };
             guard.releaseTurn();
-            storage.begin(isSerializable ? IsolationLevel.STRICT : IsolationLevel.SNAPSHOT);
+            storage.begin(level);
             guard.takeTurn();
         }
         for (Savepoint savepoint : savepoints) {
@@ -198,16 +208,23 @@ final class TransactionControl {
         String isolation = settings.get(SettingTable.ISOLATION);
         boolean hasWaited = staleness == Staleness.LIKELY;
         staleness = Staleness.NONE;
-        boolean keepsReads = storage.hasReadRows() && !isolation.startsWith("read ");
-        if (!keepsReads && !storage.isChanged() && !cursors.hasUnfinished()) {
-            storage.rollback();
-        } else if (hasWaited && !isolation.equals("repeatable read")) {
+        if (isolation.equals("repeatable read") && (storage.hasReadRows() || storage.isChanged())) {
+            return;
+        }
+        // SERIALIZABLE need not fail yet, because its commit checks what it reads from now on.
+        if (!storage.advance() && (hasWaited || !isolation.equals("serializable"))) {
             throw new SqlException(
                             SqlState.SERIALIZATION_FAILURE,
                             "could not serialize access: the transaction used tables before it waited for an advisory"
                                     + " lock")
                     .withHint("Retry the transaction, and acquire the lock first.");
         }
+    }
+
+    /** Undoes the running statement, which will begin another command. */
+    void restartCommand(StatementRestart restart) {
+        isCommandOpen = false;
+        storage.restart(restart);
     }
 
     /** Runs the checks and actions at the end of a statement. */

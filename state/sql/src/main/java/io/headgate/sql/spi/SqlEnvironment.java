@@ -1,5 +1,7 @@
 package io.headgate.sql.spi;
 
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -42,6 +44,16 @@ public interface SqlEnvironment {
 
     /** Sleeps for about this long, or less if the thread is interrupted. */
     void pause(long nanos);
+
+    /** Like {@link #pause}, but returns as soon as another session has completed a future. */
+    default void await(Future<?> future, long nanos) {
+        long startNanos = nanoTime();
+        while (!future.isDone()
+                && nanoTime() - startNanos < nanos
+                && !Thread.currentThread().isInterrupted()) {
+            pause(TimeUnit.MILLISECONDS.toNanos(1));
+        }
+    }
 
     default PriorityWork priorityWork() {
         return PriorityWork.NONE;

@@ -123,7 +123,7 @@ final class ConstraintQueue {
     }
 
     /** A referenced key also changes when it becomes an equal value with another form, such as 1.00 for 1.0. */
-    private static boolean isIdentical(
+    static boolean isIdentical(
             QueryContext context,
             TableDefinition table,
             List<Integer> columns,

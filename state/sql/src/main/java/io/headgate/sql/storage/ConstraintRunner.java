@@ -39,7 +39,7 @@ final class ConstraintRunner {
                         .flatMap(table -> table.foreignKeys().stream()
                                 .filter(key -> key.oid() == oid)
                                 .findFirst()
-                                .map(key -> new ForeignKeyChecks(context, table, key))));
+                                .map(key -> ForeignKeyChecks.locking(context, table, key))));
     }
 
     private Optional<IndexDefinition> index(PendingCheck check) {
@@ -48,8 +48,6 @@ final class ConstraintRunner {
 
     private void checkUnique(IndexDefinition index, List<@Nullable Object> values) {
         TableDefinition table = context.catalog().table(index.table());
-        if (new RowFinder(context, table, index).ids(values, 2).size() > 1) {
-            throw ConstraintErrors.duplicateKey(context, table, index, values);
-        }
+        new UniqueKeys(context, table).checkAtMost(1, index, values);
     }
 }

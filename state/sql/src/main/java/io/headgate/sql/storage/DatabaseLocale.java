@@ -74,7 +74,7 @@ public final class DatabaseLocale {
     /** Gives the configured locale to a catalog that has never been stored. */
     SqlStorage.CatalogVersion applyTo(SqlStorage.CatalogVersion version) {
         return version.modRevision() == 0
-                ? new SqlStorage.CatalogVersion(initial, version.format(), 0, version.readAt())
+                ? new SqlStorage.CatalogVersion(initial, version.encoded(), version.overlays(), 0, version.readAt())
                 : version;
     }
 

@@ -22,8 +22,9 @@ public final class IndexBuilder {
     /**
      * Builds an index of the current catalog, and returns its definition afterwards, which may name other storage.
      *
-     * <p>The commit fails if others write the table meanwhile. To avoid that, a large index that {@code mayBeOnline} is
-     * committed as not ready, so that others maintain it, and filled by a schema job that the commit waits for.
+     * <p>Other writers of the table wait until the transaction ends. To avoid that, a large index that {@code
+     * mayBeOnline} is committed as not ready, so that others maintain it, and filled by a schema job that the commit
+     * waits for.
      */
     public static IndexDefinition build(QueryContext context, IndexDefinition index, boolean mayBeOnline) {
         SessionTransaction transaction = context.transaction();
@@ -45,7 +46,7 @@ public final class IndexBuilder {
             if (staged == null && !rows.isTemporary() && keys.isHalfFull()) {
                 int moved = transaction.stage(StorageId.of(index)).number();
                 entries = new IndexEntries(table, index.withStorage(moved, index.keyFormat(), true), context);
-                staged = transaction.staged();
+                staged = keys.staged();
             }
             write(entries, entries.ofStored(scan.key(), scan.value()), keys, staged);
         }

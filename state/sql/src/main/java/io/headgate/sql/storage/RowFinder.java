@@ -5,6 +5,7 @@ import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.storage.transaction.TransactionKeys;
 import io.headgate.sql.type.DataType;
 import io.headgate.store.Bytes;
+import io.headgate.store.KeyRange;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the rows with given values in some columns, after all writes so far, through the best index. Null matches null.
- * The transaction depends on what it reads, at every isolation level.
+ * A transaction with one snapshot depends on what it reads. At {@code READ COMMITTED} that is the caller's duty.
  */
 final class RowFinder {
     private final QueryContext context;
@@ -76,13 +77,26 @@ final class RowFinder {
         return !ids(values, 1).isEmpty();
     }
 
+    @Nullable
+    Bytes first(List<@Nullable Object> values) {
+        List<Bytes> ids = ids(values, 1);
+        return ids.isEmpty() ? null : ids.getFirst();
+    }
+
     /** Returns the keys of the first rows that match. */
     List<Bytes> ids(List<@Nullable Object> values, int limit) {
-        var equal = new ArrayList<@Nullable Object>();
-        keyPlaces.forEach(place -> equal.add(values.get(place)));
-        var range = new IndexRange(equal, null, null);
-        context.transaction().keys().dependOn(reader.keyRange(range));
-        RowCursor cursor = reader.open(context, TransactionKeys.LATEST, range, false, row -> matches(row, values));
+        return next(open(values, TransactionKeys.LATEST), limit);
+    }
+
+    /** Starts a search in a snapshot, whose results {@link #next} returns. */
+    RowCursor open(List<@Nullable Object> values, int snapshot) {
+        if (!context.transaction().isReadCommitted()) {
+            context.transaction().keys().dependOn(range(values));
+        }
+        return reader.open(context, snapshot, indexRange(values), false, row -> matches(row, values));
+    }
+
+    List<Bytes> next(RowCursor cursor, int limit) {
         var ids = new ArrayList<Bytes>();
         @Nullable Object[][] next = new Object[1][];
         while (ids.size() < limit && cursor.fill(next, 1) > 0) {
@@ -91,7 +105,19 @@ final class RowFinder {
         return ids;
     }
 
-    private boolean matches(@Nullable Object[] row, List<@Nullable Object> values) {
+    /** Returns the keys that a search reads. */
+    KeyRange range(List<@Nullable Object> values) {
+        return reader.keyRange(indexRange(values));
+    }
+
+    private IndexRange indexRange(List<@Nullable Object> values) {
+        var equal = new ArrayList<@Nullable Object>();
+        keyPlaces.forEach(place -> equal.add(values.get(place)));
+        return new IndexRange(equal, null, null);
+    }
+
+    /** Returns whether the searched columns of a row, in their order, have some values. */
+    boolean matches(@Nullable Object[] row, List<@Nullable Object> values) {
         for (int i = 0; i < types.size(); i++) {
             Object value = ReferenceValues.cast(row[i], columnTypes.get(i), types.get(i), context);
             if (!ReferenceValues.isSame(types.get(i), value, values.get(i))) {

@@ -6,9 +6,11 @@ import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.storage.format.CatalogCodec;
+import io.headgate.sql.storage.format.Overlay;
 import io.headgate.sql.storage.format.SchemaJob;
 import io.headgate.sql.storage.format.StorageId;
 import io.headgate.sql.storage.format.StoreKeys;
+import io.headgate.sql.storage.transaction.TransactionKeys;
 import io.headgate.store.AbortedException;
 import io.headgate.store.Bytes;
 import io.headgate.store.IsolationLevel;
@@ -20,7 +22,10 @@ import io.headgate.store.RefusedException;
 import io.headgate.store.Store;
 import io.headgate.store.Transaction;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +74,23 @@ final class SchemaJobs {
         return store.range(StoreKeys.JOBS, 0);
     }
 
+    /** Returns the overlays that have not been merged at a revision, by the storage id of their target. */
+    Map<Integer, Overlay> overlaysAt(long revision) {
+        var overlays = new TreeMap<Integer, Overlay>();
+        for (KeyValue job : store.rangeAt(revision, StoreKeys.JOBS, 0)) {
+            Overlay overlay = SchemaJob.overlayOf(job.value());
+            if (overlay != null) {
+                overlays.put(overlay.target().number(), overlay);
+            }
+        }
+        return Collections.unmodifiableMap(overlays);
+    }
+
+    /** Copies an overlay into its target, and leaves its removal to {@link StorageMaintenance}. */
+    void merge(Overlay overlay, Runnable beforeStep) {
+        run(StoreKeys.job(overlay.source().number()), null, /* clears= */ false, beforeStep);
+    }
+
     /**
      * Runs all steps of a job, with fewer keys after a conflict. Returns false for an index with expressions, unless
      * its session passes their compiled form.
@@ -76,6 +98,11 @@ final class SchemaJobs {
      * @throws SqlException if a row cannot be indexed, which only a session is told; the index is dropped anyway
      */
     boolean finish(Bytes job, @Nullable IndexEntries compiled, Runnable beforeStep) {
+        // A session does not wait for the removal of an index that another node gave up.
+        return run(job, compiled, /* clears= */ compiled == null, beforeStep);
+    }
+
+    private boolean run(Bytes job, @Nullable IndexEntries compiled, boolean clears, Runnable beforeStep) {
         int ceiling = Math.min(STEP, store.maxCommitWrites() / OPERATIONS_PER_ROW);
         int most = ceiling;
         Progress progress = Progress.MORE;
@@ -85,7 +112,8 @@ final class SchemaJobs {
             Bytes cleared = progress.cleared();
             try {
                 progress = store.run(
-                        IsolationLevel.STRICT, transaction -> step(transaction, job, compiled, cleared, limit));
+                        IsolationLevel.STRICT,
+                        transaction -> step(transaction, job, compiled, clears ? cleared : null, limit));
                 most = Math.min(ceiling, most * 2);
             } catch (AbortedException _) {
                 most = Math.min(most, Math.max(SHORTEST_STEP, most / 4));
@@ -105,17 +133,20 @@ final class SchemaJobs {
         return progress.isDone();
     }
 
+    /** @param cleared the last key that was cleared, or null if a storage is not to be cleared */
     private static Progress step(
-            Transaction transaction, Bytes job, @Nullable IndexEntries compiled, Bytes cleared, int most) {
+            Transaction transaction, Bytes job, @Nullable IndexEntries compiled, @Nullable Bytes cleared, int most) {
         return switch (transaction
                 .get(job)
                 .map(stored -> SchemaJob.decode(stored.value()))
                 .orElse(null)) {
             case null -> Progress.DONE;
             case SchemaJob.Build build -> build(transaction, job, build, compiled, most);
-            // A session does not wait for the removal of an index that another node gave up.
-            case SchemaJob.Clear _ when compiled != null -> Progress.DONE;
+            case SchemaJob.Merge merge -> merge(transaction, job, merge, most);
             case SchemaJob.Clear(var isIndex) -> {
+                if (cleared == null) {
+                    yield Progress.DONE;
+                }
                 Batch batch = read(transaction, new StorageId(isIndex, StoreKeys.storageNumber(job)), cleared, most);
                 batch.keys().forEach(each -> transaction.delete(each.key()));
                 if (batch.isLast()) {
@@ -125,6 +156,30 @@ final class SchemaJobs {
                 yield new Progress(false, false, batch.keys().getLast().key());
             }
         };
+    }
+
+    private static Progress merge(Transaction transaction, Bytes job, SchemaJob.Merge merge, int most) {
+        Overlay overlay = merge.overlay();
+        Batch batch = read(transaction, overlay.source(), merge.after(), most);
+        for (KeyValue stored : batch.keys()) {
+            Overlay.Version version = overlay.visible(stored.value(), TransactionKeys.LATEST);
+            Bytes value = version == null ? null : version.value();
+            if (value != null) {
+                transaction.put(overlay.targetKey(stored.key()), value);
+            } else if (version != null) {
+                transaction.delete(overlay.targetKey(stored.key()));
+            }
+        }
+        if (!batch.keys().isEmpty()) {
+            transaction.put(
+                    job, new SchemaJob.Merge(overlay, batch.keys().getLast().key()).encode());
+        } else {
+            transaction.put(job, new SchemaJob.Clear(overlay.source().isIndex()).encode());
+            transaction.put(
+                    StoreKeys.CATALOG,
+                    transaction.get(StoreKeys.CATALOG).orElseThrow().value());
+        }
+        return Progress.MORE;
     }
 
     private static Progress build(

@@ -183,17 +183,55 @@ final class SessionCatalog {
         orphans.clear();
     }
 
-    /** Returns whether a newer catalog has the same definitions of, and references to, the tables with some storage. */
-    boolean hasSameTables(Bytes newer, Set<Integer> storageNumbers) {
-        StoredCatalog now = CatalogCodec.decode(newer);
-        StoredCatalog before = EnumTypes.refresh(version.catalog(), now.enums());
-        return before.all(TableDefinition.class).stream()
-                .filter(table -> StorageId.allOf(table).stream().anyMatch(id -> storageNumbers.contains(id.number())))
-                .allMatch(table -> now.relation(table.oid()).equals(Optional.of(table))
-                        && referencingKeys(now, table).equals(referencingKeys(before, table)));
+    /** Returns whether another version has the definitions of the present one. */
+    boolean isSame(SqlStorage.CatalogVersion other) {
+        return other.modRevision() == version.modRevision() || other.encoded().equals(version.encoded());
     }
 
-    private static List<ForeignKeyConstraint> referencingKeys(StoredCatalog catalog, TableDefinition table) {
+    long modRevision() {
+        return version.modRevision();
+    }
+
+    /** Returns the tables that a newer version lacks or defines differently, including the references to them. */
+    List<TableDefinition> changedIn(SqlStorage.CatalogVersion newer) {
+        if (isSame(newer)) {
+            return List.of();
+        }
+        StoredCatalog now = newer.catalog();
+        StoredCatalog before = EnumTypes.refresh(version.catalog(), now.enums());
+        return before.all(TableDefinition.class).stream()
+                .filter(table -> !(now.relation(table.oid()).orElse(null) instanceof TableDefinition other
+                                && asBuilt(other).equals(asBuilt(table)))
+                        || !referencingKeys(now, table).equals(referencingKeys(before, table)))
+                .toList();
+    }
+
+    /** Writers maintain an index in the same way before and after it is ready. */
+    private static TableDefinition asBuilt(TableDefinition table) {
+        return table.withIndexes(table.indexes().stream()
+                .map(index -> index.withStorage(index.storageId(), index.keyFormat(), true))
+                .toList());
+    }
+
+    /** Continues the transaction with a newer version. It may differ only if the transaction has changed nothing. */
+    void moveTo(SqlStorage.CatalogVersion newer) {
+        if (isSame(newer)) {
+            if (newer.modRevision() != version.modRevision()) {
+                version = new SqlStorage.CatalogVersion(
+                        version.catalog(), newer.encoded(), newer.overlays(), newer.modRevision(), newer.readAt());
+            }
+            return;
+        }
+        StoredCatalog temporary = state.temporary();
+        boolean isTemporaryChanged = !temporary.equals(committedTemporary);
+        begin(newer);
+        if (isTemporaryChanged) {
+            state = new State(null, EnumTypes.refresh(temporary, base.enums()));
+        }
+        formatToWrite = 0;
+    }
+
+    static List<ForeignKeyConstraint> referencingKeys(StoredCatalog catalog, TableDefinition table) {
         return catalog.references(table.oid()).stream()
                 .map(StoredCatalog.Reference::key)
                 .toList();

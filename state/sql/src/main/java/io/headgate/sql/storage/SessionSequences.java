@@ -160,6 +160,11 @@ final class SessionSequences {
         }
     }
 
+    /** Makes {@code nextval} notice the calls of {@code setval} up to the transaction's next snapshot. */
+    void forgetEpochs() {
+        epochs.clear();
+    }
+
     /** Forgets all but the positions of temporary sequences that exist. */
     void ended() {
         epochs.clear();

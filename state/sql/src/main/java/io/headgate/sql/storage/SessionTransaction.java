@@ -8,11 +8,15 @@ import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.storage.format.CatalogCodec;
+import io.headgate.sql.storage.format.Overlay;
 import io.headgate.sql.storage.format.SchemaJob;
 import io.headgate.sql.storage.format.StorageId;
 import io.headgate.sql.storage.format.StoreKeys;
+import io.headgate.sql.storage.lock.RowLockMode;
+import io.headgate.sql.storage.lock.TransactionLocks;
 import io.headgate.sql.storage.transaction.KeyScan;
 import io.headgate.sql.storage.transaction.SessionHooks;
+import io.headgate.sql.storage.transaction.SqlIsolation;
 import io.headgate.sql.storage.transaction.StagedStorage;
 import io.headgate.sql.storage.transaction.StoreErrors;
 import io.headgate.sql.storage.transaction.TransactionKeys;
@@ -20,13 +24,16 @@ import io.headgate.sql.syntax.tree.QualifiedName;
 import io.headgate.store.Bytes;
 import io.headgate.store.IsolationLevel;
 import io.headgate.store.RefusedException;
+import io.headgate.store.Store;
 import io.headgate.store.Unavailable;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The transaction of a session, and the state that outlives it: temporary objects and the values for {@code currval}.
@@ -40,6 +47,12 @@ public final class SessionTransaction implements AutoCloseable {
     private final SessionSequences sequences;
     private final ConstraintQueue constraints;
     private final RowNumbers rowNumbers;
+    private final TransactionLocks locks;
+    private final TableLocker tables;
+    private final RowLocker rows;
+
+    /** The start of the running statement, if it may be started again. */
+    private @Nullable Savepoint restartPoint;
 
     /** The indexes to build after the commit. */
     private List<IndexEntries> onlineBuilds = List.of();
@@ -62,6 +75,7 @@ public final class SessionTransaction implements AutoCloseable {
         private final TransactionKeys.Mark keys;
         private final SessionCatalog.State catalog;
         private final ConstraintQueue.State constraints;
+        private final int locks;
         private final int irreversibleWrites;
         private final List<IndexEntries> onlineBuilds;
 
@@ -69,31 +83,37 @@ public final class SessionTransaction implements AutoCloseable {
             keys = of.keys.mark();
             catalog = of.catalog.state();
             constraints = of.constraints.state();
+            locks = of.locks.mark();
             irreversibleWrites = of.irreversibleWrites;
             onlineBuilds = of.onlineBuilds;
         }
     }
 
-    SessionTransaction(SqlStorage storage, SessionHooks hooks, TransactionKeys keys) {
+    SessionTransaction(SqlStorage storage, SessionHooks hooks, TransactionLocks locks) {
         this.storage = storage;
         this.hooks = hooks;
+        this.locks = locks;
         constraints = new ConstraintQueue(storage.checkSpace());
-        this.keys = keys;
         catalog = new SessionCatalog(storage);
+        tables = new TableLocker(this, storage, catalog, locks, hooks);
+        keys = new TransactionKeys(hooks, tables, storage.temporarySpace());
+        rows = new RowLocker(this, keys, locks, tables);
         sequences = new SessionSequences(storage, keys, catalog, hooks);
         rowNumbers = new RowNumbers(storage.environment());
     }
 
     /** Begins a transaction. Without a store, or while it is unavailable, only the statements that need it fail. */
-    public void begin(IsolationLevel level) {
+    public void begin(SqlIsolation level) {
         if (!storage.hasStore()) {
             beginWithoutStore();
             return;
         }
         isOpen = true;
         try {
-            keys.begin(storage.services().store(), storage.begin(level), level);
-            catalog.begin(storage.catalog(keys));
+            IsolationLevel first = level == SqlIsolation.READ_COMMITTED ? IsolationLevel.STRICT : level.inStore();
+            keys.begin(storage.services().store(), storage.begin(first), level);
+            catalog.begin(storage.catalog(keys.revision()));
+            tables.begin();
         } catch (Unavailable unavailable) {
             continueWithout(() -> StoreErrors.of(unavailable));
         } catch (RefusedException refused) {
@@ -110,10 +130,11 @@ public final class SessionTransaction implements AutoCloseable {
 
     /** Begins to read a past revision. If it is not available, the statements that need it fail. */
     public void beginAt(long pastRevision) {
-        keys.beginAt(storage.services().store(), pastRevision);
+        Store store = storage.services().store();
         isOpen = true;
         try {
-            catalog.begin(storage.catalog(keys));
+            keys.beginAt(store, pastRevision);
+            catalog.begin(StoreErrors.translating(() -> storage.catalog(pastRevision)));
         } catch (SqlException unreadable) {
             continueWithout(() -> new SqlException(unreadable.state(), String.valueOf(unreadable.getMessage())));
         }
@@ -128,6 +149,36 @@ public final class SessionTransaction implements AutoCloseable {
 
     public boolean isOpen() {
         return isOpen;
+    }
+
+    public TableLocker tables() {
+        return tables;
+    }
+
+    public RowLocker rows() {
+        return rows;
+    }
+
+    public TransactionLocks locks() {
+        return locks;
+    }
+
+    /** Returns whether each statement has its own snapshot. */
+    public boolean isReadCommitted() {
+        return keys.hasLevel(SqlIsolation.READ_COMMITTED);
+    }
+
+    /** Gives the next statement of a {@code READ COMMITTED} transaction all acknowledged commits. */
+    public void renewSnapshot() {
+        if (tables.refresh()) {
+            sequences.forgetEpochs();
+        }
+        keys.committed().moveCatalog();
+    }
+
+    /** Moves to the newest snapshot, and returns false if that would change what the transaction has read. */
+    public boolean advance() {
+        return !keys.isLive() || keys.advance();
     }
 
     public boolean hasStore() {
@@ -174,6 +225,7 @@ public final class SessionTransaction implements AutoCloseable {
     public void changeCatalog(StoredCatalog stored, StoredCatalog temporary) {
         if (!stored.equals(catalog.stored())) {
             keys.checkMayWrite();
+            tables.lockForChange(catalog.stored(), stored);
         }
         catalog.change(stored, temporary);
     }
@@ -198,9 +250,15 @@ public final class SessionTransaction implements AutoCloseable {
         return isTemporary ? CatalogCodec.FORMAT : catalog.formatToWrite();
     }
 
-    /** Makes the commit fail if another transaction changes a table's rows first. */
-    public void dependOn(TableDefinition table) {
-        keys.dependOn(StorageId.of(table).range());
+    /** Makes other writers of a table wait, and the commit fail if one changes its rows nevertheless. */
+    void dependOn(TableDefinition table) {
+        tables.lockForScan(table);
+        rows.lockAll(table, RowLockMode.SHARE);
+    }
+
+    /** Returns whether other transactions can lock and change a table's rows. */
+    boolean isShared(TableDefinition table) {
+        return !table.isTemporary() && keys.isLive() && !isCreatedHere(StorageId.of(table));
     }
 
     /** Returns whether this transaction has created or truncated a table. */
@@ -219,12 +277,54 @@ public final class SessionTransaction implements AutoCloseable {
     public int beginCommand() {
         isUnmarked = isNextUnmarked;
         isNextUnmarked = false;
+        forbidRestart();
+        tables.setSchemaMode(null);
+        rowNumbers.beginStatement();
         return keys.nextCommand();
+    }
+
+    /** Declares that the running statement has had no effect so far, and that a {@link StatementRestart} is handled. */
+    public void allowRestart() {
+        if (keys.isLive()) {
+            restartPoint = mark();
+            keys.scanned().clear();
+            keys.committed().beginTentativeReads();
+        }
+    }
+
+    boolean mayRestart() {
+        return restartPoint != null;
+    }
+
+    void forbidRestart() {
+        if (restartPoint != null) {
+            restartPoint = null;
+            keys.committed().keepTentativeReads();
+        }
+    }
+
+    /** Undoes the running statement, and moves to a snapshot on which it can succeed. */
+    public void restart(StatementRestart restart) {
+        Savepoint start = Objects.requireNonNull(restartPoint);
+        restartPoint = null;
+        keys.committed().forgetTentativeReads();
+        undoChanges(start);
+        if (restart.locking != null) {
+            locks.releaseTo(start.locks);
+            restart.locking.run();
+        }
+        // If this fails, only the table that was locked is known to be current. The commit checks the others.
+        if (!keys.advance() && restart.locking == null) {
+            throw StoreErrors.conflict();
+        }
     }
 
     /** Runs the statement's foreign key actions and the checks that are not deferred. */
     public void endCommand(QueryContext context) {
+        rows.acquireRequested();
         constraints.runImmediate(context);
+        rows.acquireRequested();
+        forbidRestart();
         catalog.finishChange(keys);
     }
 
@@ -233,6 +333,13 @@ public final class SessionTransaction implements AutoCloseable {
     }
 
     public void undoTo(Savepoint savepoint) {
+        forbidRestart();
+        undoChanges(savepoint);
+        locks.releaseTo(savepoint.locks);
+    }
+
+    private void undoChanges(Savepoint savepoint) {
+        rows.undo();
         keys.undoTo(savepoint.keys);
         catalog.restore(savepoint.catalog);
         constraints.restore(savepoint.constraints);
@@ -257,22 +364,81 @@ public final class SessionTransaction implements AutoCloseable {
      */
     public void commit(QueryContext context) {
         List<IndexEntries> builds = onlineBuilds;
+        long revision = 0;
         try {
-            if (isBroken) {
-                throw new SqlException(SqlState.TRANSACTION_ROLLBACK, "a bulk load of the transaction has failed");
+            List<Overlay> overlays;
+            try {
+                overlays = prepareCommit(context);
+                revision = send(overlays);
+            } finally {
+                forgetTransaction();
             }
-            constraints.runAll(context);
-            boolean isDefining = catalog.isStoredChanged();
-            keys.commit(isDefining ? definitionWrites() : Map.of(), catalog::hasSameTables);
-            sequences.committed();
-            catalog.committed(keys);
-            if (isDefining) {
-                storage.services().maintenance().wake();
+            revision = overlays.isEmpty() ? revision : mergeAll(overlays, revision);
+            if (!builds.isEmpty()) {
+                // The end of a build changes the catalog, which would fail another schema change.
+                locks.keepOnlyCatalog(revision);
+                builds.forEach(this::buildOnline);
             }
         } finally {
-            rollback();
+            locks.end(revision);
         }
-        builds.forEach(this::buildOnline);
+    }
+
+    /** Runs the deferred checks, and returns the overlays of the tables and indexes that still exist. */
+    private List<Overlay> prepareCommit(QueryContext context) {
+        if (isBroken) {
+            throw new SqlException(SqlState.TRANSACTION_ROLLBACK, "a bulk load of the transaction has failed");
+        }
+        forbidRestart();
+        constraints.runAll(context);
+        rows.acquireRequested();
+        List<Overlay> overlays = keys.completeOverlays();
+        return overlays.isEmpty()
+                ? overlays
+                : overlays.stream()
+                        .filter(overlay ->
+                                tables.tableOf(overlay.target().number()).isPresent())
+                        .toList();
+    }
+
+    private long send(List<Overlay> overlays) {
+        boolean isDefining = catalog.isStoredChanged();
+        Map<Bytes, Bytes> more = isDefining ? definitionWrites() : new TreeMap<>();
+        for (Overlay overlay : overlays) {
+            more.put(StoreKeys.job(overlay.source().number()), new SchemaJob.Merge(overlay, Bytes.EMPTY).encode());
+        }
+        boolean recordsMoves =
+                keys.hasMovedRows() && StoreErrors.translating(() -> storage.mayWriteFormat(StoreKeys.LOCKING_FORMAT));
+        long revision = keys.commit(more, /* publishesOverlays= */ !overlays.isEmpty(), recordsMoves);
+        sequences.committed();
+        catalog.committed(keys);
+        if (isDefining) {
+            storage.services().maintenance().wake();
+        }
+        return revision;
+    }
+
+    /** Merges the overlays of a commit while its locks keep writers out, and returns a revision after that. */
+    private long mergeAll(List<Overlay> overlays, long committedRevision) {
+        try {
+            overlays.forEach(overlay -> merge(overlay, () -> {}));
+            return StoreErrors.translating(() -> storage.begin(IsolationLevel.STRICT))
+                    .startedAt();
+        } catch (SqlException _) {
+            // The transaction is committed. The maintenance thread, or the table's next writer, completes the merge.
+            return committedRevision;
+        }
+    }
+
+    void merge(Overlay overlay, Runnable beforeStep) {
+        try {
+            hooks.whileWaiting(() -> StoreErrors.translating(() -> {
+                storage.services().jobs().merge(overlay, beforeStep);
+                return true;
+            }));
+        } finally {
+            storage.services().maintenance().wake();
+        }
     }
 
     private Map<Bytes, Bytes> definitionWrites() {
@@ -306,6 +472,13 @@ public final class SessionTransaction implements AutoCloseable {
     }
 
     public void rollback() {
+        forgetTransaction();
+        locks.end(0);
+    }
+
+    private void forgetTransaction() {
+        restartPoint = null;
+        rows.end();
         keys.end();
         catalog.end();
         sequences.ended();
@@ -321,7 +494,7 @@ public final class SessionTransaction implements AutoCloseable {
         catalog.change(catalog.stored(), StoredCatalog.EMPTY);
         catalog.finishChange(keys);
         if (!isOpen) {
-            keys.commit(Map.of(), catalog::hasSameTables);
+            keys.commit(Map.of(), /* publishesOverlays= */ false, /* recordsMoves= */ false);
             catalog.committed(keys);
             rollback();
         }
@@ -366,23 +539,22 @@ public final class SessionTransaction implements AutoCloseable {
         onlineBuilds = Stream.concat(onlineBuilds.stream(), Stream.of(entries)).toList();
     }
 
-    StagedStorage staged() {
-        return keys.staged(storage.services().maintenance().claims());
-    }
-
     /**
      * Returns a staged storage with the keys that a storage has, to which a bulk load can add. That is the storage
      * itself if it is staged and no savepoint needs its present state, and otherwise a copy.
      */
     StorageId stage(StorageId source) {
-        if (keys.isStaged(source) && isUnmarked) {
+        forbidRestart();
+        if (keys.isStaged(source) && isUnmarked && !keys.isSpilled(source)) {
             irreversibleWrites++;
             keys.flush(source);
             return source;
         }
-        StagedStorage staged = staged();
+        StagedStorage staged = keys.staged();
         StorageId copy = staged.create(source.isIndex());
-        keys.dependOn(source.range());
+        if (!isCreatedHere(source)) {
+            keys.dependOn(source.range());
+        }
         for (KeyScan scan = keys.scan(source); scan.next(); ) {
             staged.put(copy.key(StoreKeys.suffix(scan.key())), scan.value());
         }

@@ -4,16 +4,20 @@ import io.headgate.sql.catalog.StoredCatalog;
 import io.headgate.sql.error.SqlLimits;
 import io.headgate.sql.spi.SqlEnvironment;
 import io.headgate.sql.storage.format.CatalogCodec;
+import io.headgate.sql.storage.format.Overlay;
 import io.headgate.sql.storage.format.StoreKeys;
+import io.headgate.sql.storage.lock.LockSession;
+import io.headgate.sql.storage.lock.NodeLocks;
+import io.headgate.sql.storage.lock.TransactionLocks;
 import io.headgate.sql.storage.transaction.SessionHooks;
 import io.headgate.sql.storage.transaction.StoreErrors;
 import io.headgate.sql.storage.transaction.TemporarySpace;
-import io.headgate.sql.storage.transaction.TransactionKeys;
+import io.headgate.store.Bytes;
 import io.headgate.store.IsolationLevel;
-import io.headgate.store.KeyValue;
 import io.headgate.store.Store;
 import io.headgate.store.Transaction;
 import io.headgate.store.Unavailable;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -31,6 +35,7 @@ public final class SqlStorage implements AutoCloseable {
     private final IntPredicate mayWriteFormat;
     private final TemporarySpace temporarySpace;
     private final CheckSpace checkSpace;
+    private final NodeLocks locks;
     private final DatabaseLocale locale = new DatabaseLocale(this);
     private final AtomicBoolean isStarted = new AtomicBoolean();
     private final AtomicReference<CatalogVersion> newestCatalog = new AtomicReference<>(CatalogVersion.ABSENT);
@@ -42,11 +47,18 @@ public final class SqlStorage implements AutoCloseable {
     /**
      * A decoded catalog.
      *
+     * @param encoded its stored form, which a commit may write back unchanged
+     * @param overlays by the storage id of their target; every change of them writes the catalog too
      * @param modRevision the revision that wrote it
      * @param readAt a revision at which it was current
      */
-    record CatalogVersion(StoredCatalog catalog, int format, long modRevision, long readAt) {
-        static final CatalogVersion ABSENT = new CatalogVersion(StoredCatalog.INITIAL, 1, 0, 0);
+    record CatalogVersion(
+            StoredCatalog catalog, Bytes encoded, Map<Integer, Overlay> overlays, long modRevision, long readAt) {
+        static final CatalogVersion ABSENT = new CatalogVersion(StoredCatalog.INITIAL, Bytes.EMPTY, Map.of(), 0, 0);
+
+        int format() {
+            return encoded.isEmpty() ? 1 : CatalogCodec.format(encoded);
+        }
     }
 
     private record Outage(Unavailable cause, long nanos) {}
@@ -60,6 +72,7 @@ public final class SqlStorage implements AutoCloseable {
         this.environment = environment;
         checkSpace = new CheckSpace(environment.heapBytes());
         this.mayWriteFormat = mayWriteFormat;
+        locks = new NodeLocks(store, environment);
         temporarySpace = new TemporarySpace(Runtime.getRuntime().maxMemory() / SqlLimits.HEAP_PER_TEMPORARY_BYTE);
         if (store == null) {
             services = null;
@@ -77,8 +90,16 @@ public final class SqlStorage implements AutoCloseable {
         }
     }
 
-    public SessionTransaction newSession(SessionHooks hooks) {
-        return new SessionTransaction(this, hooks, new TransactionKeys(hooks, temporarySpace));
+    public SessionTransaction newSession(SessionHooks hooks, LockSession session) {
+        return new SessionTransaction(this, hooks, new TransactionLocks(locks, session));
+    }
+
+    public NodeLocks locks() {
+        return locks;
+    }
+
+    TemporarySpace temporarySpace() {
+        return temporarySpace;
     }
 
     CheckSpace checkSpace() {
@@ -132,23 +153,28 @@ public final class SqlStorage implements AutoCloseable {
         return Objects.requireNonNull(newestCatalog.get());
     }
 
-    /** Returns the catalog at a transaction's revision. Each version is decoded once. */
-    CatalogVersion catalog(TransactionKeys keys) {
+    /** Returns the catalog at a revision. Each version is decoded once. */
+    CatalogVersion catalog(long revision) {
         CatalogVersion known = newestCatalog();
-        long revision = keys.revision();
-        if (known.modRevision() <= revision && revision == known.readAt()) {
+        if (known.modRevision() > 0 && known.modRevision() <= revision && revision <= known.readAt()) {
             return known;
         }
-        KeyValue stored = keys.peek(StoreKeys.CATALOG);
-        long modRevision = stored == null ? 0 : stored.modRevision();
+        Store store = services().store();
+        long modRevision = store.modRevisionAt(revision, StoreKeys.CATALOG);
         CatalogVersion found;
         if (modRevision == known.modRevision()) {
-            found = new CatalogVersion(known.catalog(), known.format(), modRevision, revision);
-        } else if (stored == null) {
-            found = new CatalogVersion(StoredCatalog.INITIAL, 1, 0, revision);
+            found = new CatalogVersion(known.catalog(), known.encoded(), known.overlays(), modRevision, revision);
+        } else if (modRevision == 0) {
+            found = new CatalogVersion(StoredCatalog.INITIAL, Bytes.EMPTY, Map.of(), 0, revision);
         } else {
+            Bytes encoded =
+                    store.getAt(revision, StoreKeys.CATALOG).orElseThrow().value();
             found = new CatalogVersion(
-                    CatalogCodec.decode(stored.value()), CatalogCodec.format(stored.value()), modRevision, revision);
+                    encoded.equals(known.encoded()) ? known.catalog() : CatalogCodec.decode(encoded),
+                    encoded,
+                    services().jobs().overlaysAt(revision),
+                    modRevision,
+                    revision);
         }
         if (revision > known.readAt()) {
             newestCatalog.compareAndSet(known, found);
@@ -158,6 +184,7 @@ public final class SqlStorage implements AutoCloseable {
 
     @Override
     public void close() {
+        locks.close();
         if (services != null) {
             services.maintenance().close();
         }

@@ -94,10 +94,15 @@ final class StorageMaintenance {
 
     private boolean tryToFinish(KeyValue job, int stalled) {
         try {
-            if (SchemaJob.decode(job.value()) instanceof SchemaJob.Build) {
-                if (stalled == 0) {
-                    return false;
-                }
+            SchemaJob decoded = SchemaJob.decode(job.value());
+            if (stalled == 0 && !(decoded instanceof SchemaJob.Clear)) {
+                // Its session is probably at work.
+                return false;
+            }
+            if (decoded instanceof SchemaJob.Merge && stalled == 1) {
+                environment.report("completing the interrupted commit of a large transaction");
+            }
+            if (decoded instanceof SchemaJob.Build) {
                 IndexDefinition index = jobs.unfinishedIndex(job.key());
                 if (index != null) {
                     return takeOver(job.key(), index, stalled);

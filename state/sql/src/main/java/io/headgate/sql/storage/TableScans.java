@@ -24,7 +24,7 @@ public final class TableScans {
 
     private TableScans() {}
 
-    /** Reads some columns of all rows. The commit fails if another transaction changes the table first. */
+    /** Reads some columns of all rows. Other writers of the table wait until the transaction ends. */
     public static void forEachRow(
             QueryContext context, TableDefinition table, int[] columnNumbers, Consumer<@Nullable Object[]> action) {
         context.transaction().dependOn(table);
@@ -50,6 +50,7 @@ public final class TableScans {
 
     /** Returns whether a table is empty, in which case the commit depends on that. */
     public static boolean isEmpty(QueryContext context, TableDefinition table) {
+        context.transaction().tables().lockForScan(table);
         boolean isEmpty = context.transaction().keys().isEmpty(StorageId.of(table));
         if (isEmpty) {
             context.transaction().dependOn(table);

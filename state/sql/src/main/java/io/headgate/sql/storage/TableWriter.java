@@ -8,6 +8,7 @@ import io.headgate.sql.error.SqlState;
 import io.headgate.sql.storage.format.EncodingBuffer;
 import io.headgate.sql.storage.format.RowCodec;
 import io.headgate.sql.storage.format.StorageId;
+import io.headgate.sql.storage.lock.RowLockMode;
 import io.headgate.sql.storage.transaction.StagedStorage;
 import io.headgate.sql.storage.transaction.TransactionKeys;
 import io.headgate.store.Bytes;
@@ -26,7 +27,8 @@ public final class TableWriter implements AutoCloseable {
     private final TransactionKeys keys;
     private final RowCodec codec;
     private final RowChecks checks;
-    private final boolean mayStage;
+    private final RowLocker locker;
+    private boolean mayStage;
 
     private TableDefinition table;
     private StorageId rows;
@@ -41,6 +43,7 @@ public final class TableWriter implements AutoCloseable {
         this.table = table;
         this.mayStage = mayStage;
         keys = context.transaction().keys();
+        locker = context.transaction().rows();
         codec = new RowCodec(table.columns());
         checks = new RowChecks(context, table);
         rows = StorageId.of(table);
@@ -79,7 +82,12 @@ public final class TableWriter implements AutoCloseable {
     public @Nullable Object[] insert(@Nullable Object[] values) {
         @Nullable Object[] row = checks.complete(values);
         if (mayStage && staged == null && keys.isHalfFull()) {
-            stage();
+            TableLocker tables = context.transaction().tables();
+            // A load that would wait for others to replace the table's storage spills instead.
+            mayStage = tables.tryLockForLoad(table) || !tables.maySpill();
+            if (mayStage) {
+                stage();
+            }
         }
         Bytes key = primary == null ? newRowNumber() : uniqueRowKey(primary, row);
         put(key, codec.encode(row));
@@ -99,6 +107,7 @@ public final class TableWriter implements AutoCloseable {
         }
         @Nullable Object[] row = checks.complete(newRow);
         List<IndexEntries.@Nullable Entry> before = storedEntries(rowId, oldRow);
+        locker.request(table, rowId, changesKey(oldRow, row) ? RowLockMode.DELETE : RowLockMode.WRITE);
         Bytes key = rowId;
         if (primary != null
                 && !primary.layout()
@@ -106,6 +115,9 @@ public final class TableWriter implements AutoCloseable {
                         .equals(rowId)) {
             keys.put(rowId, null);
             key = uniqueRowKey(primary, row);
+            if (context.transaction().isShared(table)) {
+                keys.recordMove(rowId, key);
+            }
         }
         keys.put(key, codec.encode(row));
         for (int i = 0; i < secondary.size(); i++) {
@@ -124,12 +136,25 @@ public final class TableWriter implements AutoCloseable {
         return row;
     }
 
+    /** Returns whether an update changes a column that a foreign key could reference. */
+    private boolean changesKey(@Nullable Object[] before, @Nullable Object[] after) {
+        for (IndexDefinition index : table.indexes()) {
+            if (index.isUnique()
+                    && !IndexEntries.hasExpressions(index)
+                    && !ConstraintQueue.isIdentical(context, table, index.columnNumbers(), before, after)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Deletes a row, and returns false instead if this command has changed it already. */
     public boolean delete(Bytes rowId, @Nullable Object[] oldRow) {
         if (keys.isWrittenByThisCommand(rowId)) {
             return false;
         }
         List<IndexEntries.@Nullable Entry> before = storedEntries(rowId, oldRow);
+        locker.request(table, rowId, RowLockMode.DELETE);
         keys.put(rowId, null);
         for (int i = 0; i < secondary.size(); i++) {
             remove(secondary.get(i), before.get(i));
@@ -138,8 +163,14 @@ public final class TableWriter implements AutoCloseable {
         return true;
     }
 
-    /** Returns the row that keeps a {@linkplain #propose proposed} one out of one of the given unique indexes. */
-    public @Nullable StoredRow findConflict(@Nullable Object[] row, List<IndexDefinition> arbiters) {
+    /**
+     * Returns the row that keeps a {@linkplain #propose proposed} one out of one of the given unique indexes. It waits
+     * for the transactions that could change the result.
+     *
+     * @param locksRow whether the caller may update the row
+     */
+    public @Nullable StoredRow findConflict(@Nullable Object[] row, List<IndexDefinition> arbiters, boolean locksRow) {
+        var wanted = new ArrayList<UniqueKeys.Key>(arbiters.size());
         for (IndexDefinition arbiter : arbiters) {
             if (arbiter.deferral().isDeferrable()) {
                 throw new SqlException(
@@ -153,13 +184,16 @@ public final class TableWriter implements AutoCloseable {
                             .findFirst()
                             .orElseThrow();
             List<@Nullable Object> key = index.values(row);
-            Bytes id = key != null && index.layout().mustBeUnique(key) ? owner(index, key) : null;
-            if (id != null) {
-                Bytes stored = Objects.requireNonNull(keys.get(id, TransactionKeys.LATEST));
-                return new StoredRow(id, new WholeRows(table).decode(stored), keys.isWrittenByThisCommand(id));
+            if (key != null && index.layout().mustBeUnique(key)) {
+                wanted.add(new UniqueKeys.Key(index, key, index.layout().prefix(key)));
             }
         }
-        return null;
+        Bytes id = new UniqueKeys(context, table).findConflict(wanted, locksRow);
+        if (id == null) {
+            return null;
+        }
+        Bytes stored = Objects.requireNonNull(keys.get(id, TransactionKeys.LATEST));
+        return new StoredRow(id, new WholeRows(table).decode(stored), keys.isWrittenByThisCommand(id));
     }
 
     /**
@@ -168,11 +202,6 @@ public final class TableWriter implements AutoCloseable {
      */
     public @Nullable Object[] propose(@Nullable Object[] values) {
         return checks.complete(values);
-    }
-
-    /** Locks a row for {@code FOR UPDATE} if {@code isExclusive}, and otherwise for {@code FOR SHARE}. */
-    public void lock(Bytes rowId, boolean isExclusive) {
-        keys.lock(rowId, isExclusive);
     }
 
     /** Sends the last step of a bulk load. */
@@ -196,6 +225,7 @@ public final class TableWriter implements AutoCloseable {
             long number = context.transaction().rowNumbers().next();
             Bytes key = rowKey(number);
             if (staged != null ? !staged.hasKey(key) : keys.reserve(new KeyRange(key, rowKey(number + 1)))) {
+                locker.requestNumbered(table, key);
                 return key;
             }
         }
@@ -215,29 +245,11 @@ public final class TableWriter implements AutoCloseable {
     }
 
     private void checkUnique(IndexEntries index, List<@Nullable Object> values, Bytes key) {
-        boolean isTaken;
-        if (staged != null) {
-            isTaken = staged.hasKey(key);
-        } else {
-            isTaken = index.layout().isExact() ? !keys.isUnused(key) : owner(index, values) != null;
-        }
-        if (isTaken) {
+        if (staged == null) {
+            new UniqueKeys(context, table).claim(new UniqueKeys.Key(index, values, key));
+        } else if (staged.hasKey(key)) {
             throw ConstraintErrors.duplicateKey(context, table, index.index(), values);
         }
-    }
-
-    /** Returns the key of the row that has these values in a unique index, or null. */
-    private @Nullable Bytes owner(IndexEntries index, List<@Nullable Object> values) {
-        if (!index.layout().isExact()) {
-            return new RowFinder(context, table, index.index())
-                    .ids(values, 1).stream().findFirst().orElse(null);
-        }
-        Bytes key = index.layout().prefix(values);
-        Bytes stored = keys.get(key, TransactionKeys.LATEST);
-        if (stored == null) {
-            return null;
-        }
-        return index.index().isPrimary() ? key : rows.key(stored.toArray());
     }
 
     private List<IndexEntries.@Nullable Entry> storedEntries(Bytes rowId, @Nullable Object[] row) {
@@ -270,13 +282,14 @@ public final class TableWriter implements AutoCloseable {
         if (entry == null) {
             return;
         }
-        if (!index.index().isReady() && entry.isWholeKey()) {
-            // While a unique index is built, another row's entry may be where this row's would be.
-            keys.dependOn(KeyRange.of(entry.key()));
-            Bytes stored = keys.get(entry.key(), TransactionKeys.LATEST);
-            if (stored != null && !stored.equals(entry.value())) {
-                return;
-            }
+        if (!index.index().isReady()
+                && entry.isWholeKey()
+                && new UniqueKeys(context, table).belongsToAnotherRow(entry)) {
+            return;
+        }
+        if (entry.isWholeKey()) {
+            // An insert of the same key waits for this lock.
+            locker.request(table, entry.key(), RowLockMode.WRITE);
         }
         keys.put(entry.key(), null);
     }
@@ -284,6 +297,8 @@ public final class TableWriter implements AutoCloseable {
     /** Moves the table to staged storage. Instead of each row, the whole table is checked afterwards. */
     private void stage() {
         SessionTransaction transaction = context.transaction();
+        transaction.tables().lockCatalog();
+        transaction.dependOn(table);
         SchemaCatalog catalog = context.catalog();
         rows = transaction.stage(rows);
         var indexes = new ArrayList<IndexDefinition>();
@@ -299,7 +314,7 @@ public final class TableWriter implements AutoCloseable {
                 catalog.table(table.oid()).withStorageId(rows.number()).withIndexes(indexes);
         transaction.changeCatalog(catalog.stored().with(defined), catalog.temporary());
         transaction.constraints().tableLoaded(table);
-        staged = transaction.staged();
+        staged = keys.staged();
         prepareIndexes();
     }
 }

@@ -1,16 +1,13 @@
 package io.headgate.sql.execute.operator;
 
 import io.headgate.sql.catalog.TableDefinition;
-import io.headgate.sql.execute.runtime.Evaluator;
 import io.headgate.sql.execute.runtime.Execution;
 import io.headgate.sql.execute.runtime.Operator;
 import io.headgate.sql.execute.runtime.RowProducer;
 import io.headgate.sql.execute.runtime.RowReader;
 import io.headgate.sql.execute.runtime.RowSource;
-import io.headgate.sql.execute.runtime.RowTransformer;
 import io.headgate.sql.execute.runtime.Rows;
 import io.headgate.sql.storage.TableWriter;
-import io.headgate.store.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,24 +38,6 @@ public record ModifyOperator(Operator input, TableDefinition table, RowWrite wri
                 writer.close();
                 return null;
             }
-        };
-    }
-
-    /** Returns an operator that locks the rows that pass through it. A null key is of an outer join's padding. */
-    public static Operator lock(Operator input, TableDefinition table, Evaluator rowId, boolean isExclusive) {
-        return execution -> {
-            TableWriter writer = TableWriter.open(execution.query(), table);
-            return new RowTransformer(input.open(execution)) {
-                @Override
-                protected int transform(@Nullable Object[][] rows, int count) {
-                    for (int i = 0; i < count; i++) {
-                        if (rowId.evaluate(rows[i], execution) instanceof byte[] key) {
-                            writer.lock(Bytes.wrap(key), isExclusive);
-                        }
-                    }
-                    return count;
-                }
-            };
         };
     }
 }

@@ -34,7 +34,7 @@ public interface RowWrite {
     static RowWrite upsert(Evaluator[] row, List<IndexDefinition> arbiters, @Nullable ConflictAction action) {
         return (input, writer, execution) -> {
             @Nullable Object[] proposed = writer.propose(Evaluator.all(row, input, execution));
-            StoredRow existing = writer.findConflict(proposed, arbiters);
+            StoredRow existing = writer.findConflict(proposed, arbiters, /* locksRow= */ action != null);
             if (existing == null) {
                 return writer.insert(proposed);
             }

@@ -48,7 +48,11 @@ public final class PredicatePushdown {
             case LogicalPlan.Aggregate aggregate
             when aggregate.groupingSets().size() == 1 && !aggregate.keys().isEmpty() ->
                 below(plan, substitute(pending, aggregate.keys(), plan));
-            case LogicalPlan.Sort _, LogicalPlan.Lock _ -> below(plan, Conjuncts.extract(pending, _ -> true));
+            case LogicalPlan.Sort _ -> below(plan, Conjuncts.extract(pending, _ -> true));
+            case LogicalPlan.Lock lock -> {
+                List<Expr> all = Conjuncts.extract(pending, _ -> true);
+                yield new LogicalPlan.Lock(push(lock.input(), all), lock.targets(), Rechecks.of(lock, all));
+            }
             case LogicalPlan.Distinct distinct -> below(plan, onlyOn(pending, distinct.keys(), plan));
             case LogicalPlan.ProjectSet set ->
                 below(plan, onlyOn(pending, set.input().outputs(), plan));

@@ -6,6 +6,7 @@ import io.headgate.sql.error.SqlState;
 import io.headgate.sql.session.locks.LockClaim.Mode;
 import io.headgate.sql.session.resources.StatementGuard;
 import io.headgate.sql.spi.SqlEnvironment;
+import io.headgate.sql.storage.lock.AdvisoryLockName;
 import io.headgate.store.RefusedException;
 import io.headgate.store.Unavailable;
 import java.util.ArrayDeque;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * The advisory locks of one session. Confined to the session's thread.
@@ -31,7 +33,11 @@ public final class AdvisoryLocks {
     private static final long MAX_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** A lock in one mode. */
-    public record LockRequest(AdvisoryKey key, Mode mode) {}
+    public record LockRequest(AdvisoryKey key, Mode mode) {
+        public AdvisoryLockName name() {
+            return new AdvisoryLockName(key.value(), key.isPair(), mode == Mode.EXCLUSIVE);
+        }
+    }
 
     private final LockDirectory directory;
     private final StatementGuard guard;
@@ -94,8 +100,9 @@ public final class AdvisoryLocks {
      * Waits for a lock that {@link #tryLock} did not get.
      *
      * @param timeoutMillis 0 for none
+     * @param awaitHolder blocks while the holder waits for a row or a table, and throws if that is a deadlock
      */
-    public void await(LockRequest request, boolean isForTransaction, long timeoutMillis) {
+    public void await(LockRequest request, boolean isForTransaction, long timeoutMillis, Runnable awaitHolder) {
         long startNanos = environment.nanoTime();
         long deadlockCheckNanos = DEADLOCK_NANOS;
         long pollNanos = FIRST_POLL_NANOS;
@@ -111,6 +118,7 @@ public final class AdvisoryLocks {
                     }
                     deadlockCheckNanos += DEADLOCK_NANOS;
                     checkDeadlock(request);
+                    awaitHolder.run();
                 }
                 guard.sleep(pollNanos);
                 pollNanos = Math.min(2 * pollNanos, MAX_POLL_NANOS);
@@ -187,6 +195,14 @@ public final class AdvisoryLocks {
         while (transactionLocks.size() > kept) {
             publish(transactionLocks.removeLast().key(), Mode.NONE);
         }
+    }
+
+    /** Returns the locks that this session holds. */
+    public List<AdvisoryLockName> held() {
+        return Stream.concat(sessionLocks.keySet().stream(), transactionLocks.stream())
+                .distinct()
+                .map(LockRequest::name)
+                .toList();
     }
 
     /** Returns the claims of all sessions. */

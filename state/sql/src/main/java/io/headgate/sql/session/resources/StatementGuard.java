@@ -189,6 +189,13 @@ public final class StatementGuard {
         workStartNanos = sliceStartNanos - workedNanos;
     }
 
+    /** Like {@link #check}, for a caller that waits: it reads the clock every time. */
+    public void checkDeadline() {
+        if (isRunning) {
+            checkDeadline(environment.nanoTime());
+        }
+    }
+
     private void checkDeadline(long nowNanos) {
         if (isCancelled || Thread.currentThread().isInterrupted()) {
             isCancelled = false;

@@ -6,6 +6,7 @@ import io.headgate.store.Bytes;
 import io.headgate.store.KeyRange;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of one table's rows or one index's entries. The number is negative for a temporary relation, whose keys
@@ -18,6 +19,13 @@ public record StorageId(boolean isIndex, int number) {
 
     public static StorageId of(IndexDefinition index) {
         return new StorageId(true, index.storageId());
+    }
+
+    /** Returns the storage that has a key, or null if it is neither a row nor an index entry. */
+    public static @Nullable StorageId ofKey(Bytes key) {
+        int number = StoreKeys.storageNumber(key);
+        int kind = number == 0 ? 0 : key.at(StoreKeys.HEAD_LENGTH - Integer.BYTES - 1);
+        return kind == 't' || kind == 'i' ? new StorageId(kind == 'i', number) : null;
     }
 
     /** Returns the storage of a table and of its indexes. */

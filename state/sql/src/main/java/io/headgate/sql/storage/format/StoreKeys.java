@@ -14,9 +14,13 @@ public final class StoreKeys {
 
     public static final Bytes CATALOG = Bytes.of(PREFIX + "catalog");
     public static final Bytes LOCK_OF_ALL_ROWS = Bytes.of(PREFIX + "f");
+    public static final Bytes MOVED_ROWS = Bytes.of(PREFIX + "m");
     public static final Bytes NEXT_STAGED_ID = Bytes.of(PREFIX + "n");
     public static final KeyRange JOBS = KeyRange.prefix(Bytes.of(PREFIX + "w"));
     public static final KeyRange CLAIMS = KeyRange.prefix(Bytes.of(PREFIX + "b"));
+
+    /** The format of SQL tables from which all nodes know {@link #MOVED_ROWS} and {@link Overlay}s. */
+    public static final int LOCKING_FORMAT = 3;
 
     private StoreKeys() {}
 

@@ -30,7 +30,14 @@ public final class KeyScan {
     private final KeyValueBatch batch = new KeyValueBatch();
     private int position;
     private int batchSize = FIRST_BATCH;
-    private boolean isLastBatch;
+    /** The part of the range that has not been read from the store, or null. */
+    private @Nullable KeyRange unread;
+
+    /** The value of {@link TransactionKeys#spillCount} when the batch was read. */
+    private int spillCount;
+
+    private boolean isStarted;
+    private boolean isFinished;
 
     /** The next key in {@link #writes} that the snapshot sees, or null at their end. */
     private @Nullable Bytes writtenKey;
@@ -56,8 +63,9 @@ public final class KeyScan {
         this.snapshot = snapshot;
         this.mode = mode;
         isBackward = mode == Mode.BACKWARD;
-        isLastBatch = range.isEmpty();
-        if (isLastBatch || pending.all().isEmpty()) {
+        spillCount = keys.spillCount();
+        unread = range.isEmpty() ? null : range;
+        if (unread == null || pending.all().isEmpty()) {
             writes = Collections.emptyNavigableMap();
         } else {
             writes = isBackward ? pending.within(range).descendingMap() : pending.within(range);
@@ -67,9 +75,13 @@ public final class KeyScan {
 
     /** Moves to the next key, and returns false if there is none. */
     public boolean next() {
+        if (spillCount != keys.spillCount()) {
+            continueAfterSpill();
+        }
+        isStarted = true;
         while (true) {
-            if (position == batch.size() && !isLastBatch) {
-                readBatch();
+            while (position == batch.size() && unread != null) {
+                readBatch(unread);
             }
             boolean hasStored = position < batch.size();
             Bytes written = writtenKey;
@@ -78,6 +90,7 @@ public final class KeyScan {
                 position += hasStored ? 1 : 0;
                 key = stored;
                 value = null;
+                isFinished = !hasStored;
                 return hasStored;
             }
             if (stored != null && stored.equals(written)) {
@@ -110,20 +123,27 @@ public final class KeyScan {
         writtenKey = null;
     }
 
-    private void readBatch() {
+    private void readBatch(KeyRange rest) {
         keys.checkCancelled();
-        KeyRange rest = range;
-        if (batch.size() > 0) {
-            Bytes last = batch.key(batch.size() - 1);
-            rest = isBackward ? new KeyRange(range.from(), last) : new KeyRange(StoreKeys.after(last), range.to());
-        }
-        if (rest.isEmpty()) {
-            isLastBatch = true;
-            return;
-        }
-        isLastBatch = !keys.readStored(rest, batchSize, mode, batch);
+        unread = keys.readStored(rest, snapshot, batchSize, mode, batch);
         batchSize = Math.min(batchSize * 4, LARGEST_BATCH);
         position = 0;
+    }
+
+    /** Reads the rest of the range again, because writes that this scan sees have moved from the heap to the store. */
+    private void continueAfterSpill() {
+        spillCount = keys.spillCount();
+        if (isFinished || range.isEmpty()) {
+            return;
+        }
+        KeyRange rest = range;
+        if (isStarted) {
+            Bytes last = key();
+            rest = isBackward ? new KeyRange(range.from(), last) : new KeyRange(StoreKeys.after(last), range.to());
+        }
+        seekWrite(isStarted ? writes.higherEntry(key()) : writes.firstEntry());
+        unread = rest.isEmpty() ? null : rest;
+        position = batch.size();
     }
 
     public Bytes key() {

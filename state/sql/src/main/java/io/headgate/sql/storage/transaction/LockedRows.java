@@ -2,16 +2,17 @@ package io.headgate.sql.storage.transaction;
 
 import io.headgate.store.Bytes;
 import io.headgate.store.Limits;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.SequencedMap;
 
 /**
  * The rows that {@code FOR UPDATE} has read, with their stored values. The commit writes them back unchanged, because
  * the store detects conflicts only with writes. Confined to the session's thread.
  */
 final class LockedRows {
-    private final TreeMap<Bytes, Bytes> rows = new TreeMap<>();
+    private final SequencedMap<Bytes, Bytes> rows = new LinkedHashMap<>();
 
     /** The size of all rows that were added. Beyond the size of a commit, {@link #rows} is incomplete. */
     private long bytes;
@@ -19,6 +20,17 @@ final class LockedRows {
     void add(Bytes key, Bytes value) {
         if (isComplete() && rows.put(key, value) == null) {
             bytes += PendingWrites.size(key, value);
+        }
+    }
+
+    int mark() {
+        return rows.size();
+    }
+
+    void undoTo(int mark) {
+        while (rows.size() > mark) {
+            Map.Entry<Bytes, Bytes> last = rows.pollLastEntry();
+            bytes -= PendingWrites.size(last.getKey(), last.getValue());
         }
     }
 

@@ -33,7 +33,11 @@ final class PendingWrites {
         }
     }
 
-    private record Undo(Bytes key, @Nullable Version before) {}
+    private record Undo(Bytes key, int command, @Nullable Version before) {
+        long size() {
+            return PendingWrites.size(key, before == null ? null : before.value());
+        }
+    }
 
     NavigableMap<Bytes, Version> all() {
         return newest;
@@ -51,24 +55,33 @@ final class PendingWrites {
 
     void put(Bytes key, @Nullable Bytes value, int command) {
         Version before = newest.get(key);
-        change(key, before, new Version(value, command, before));
+        change(new Undo(key, command, before), new Version(value, command, before));
     }
 
     /** Forgets the writes in a range, undoably. */
-    void discard(KeyRange range) {
+    void discard(KeyRange range, int command) {
         for (Bytes key : List.copyOf(within(range).keySet())) {
-            change(key, newest.get(key), null);
+            change(new Undo(key, command, newest.get(key)), null);
         }
+    }
+
+    /** Forgets the writes in a range, whose versions are kept elsewhere now. */
+    void evict(KeyRange range) {
+        for (Bytes key : List.copyOf(within(range).keySet())) {
+            set(key, null);
+        }
+        undo.removeIf(each -> range.contains(each.key()));
+        undoBytes = undo.stream().mapToLong(Undo::size).sum();
     }
 
     NavigableMap<Bytes, Version> within(KeyRange range) {
         return newest.subMap(range.from(), true, Objects.requireNonNull(range.to()), false);
     }
 
-    private void change(Bytes key, @Nullable Version before, @Nullable Version after) {
-        undo.add(new Undo(key, before));
-        undoBytes += size(key, before == null ? null : before.value());
-        set(key, after);
+    private void change(Undo inverse, @Nullable Version after) {
+        undo.add(inverse);
+        undoBytes += inverse.size();
+        set(inverse.key(), after);
     }
 
     private void set(Bytes key, @Nullable Version version) {
@@ -80,15 +93,15 @@ final class PendingWrites {
         return (long) OVERHEAD + key.size() + (value == null ? 0 : value.size());
     }
 
-    int mark() {
-        return undo.size();
+    boolean hasUndo() {
+        return !undo.isEmpty();
     }
 
-    void undoTo(int mark) {
-        while (undo.size() > mark) {
+    /** Undoes the changes of a command and of all later ones. */
+    void undoTo(int command) {
+        while (!undo.isEmpty() && undo.getLast().command() >= command) {
             Undo last = undo.removeLast();
-            undoBytes -= size(
-                    last.key(), last.before() == null ? null : last.before().value());
+            undoBytes -= last.size();
             set(last.key(), last.before());
         }
     }

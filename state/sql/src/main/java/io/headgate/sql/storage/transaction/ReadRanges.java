@@ -17,7 +17,7 @@ import java.util.Objects;
  */
 final class ReadRanges {
     /** Leaves room for the keys that a commit adds. */
-    private static final int MOST = Limits.MAX_READ_INTERVALS - 64;
+    static final int MOST = Limits.MAX_READ_INTERVALS - 64;
 
     private List<KeyRange> ranges = new ArrayList<>();
     private int compactAt = 4 * MOST;
@@ -76,7 +76,7 @@ final class ReadRanges {
         return Objects.requireNonNull(range.to());
     }
 
-    void clear() {
-        ranges.clear();
+    void addAll(ReadRanges other) {
+        other.ranges.forEach(this::add);
     }
 }

@@ -5,12 +5,12 @@ import io.headgate.sql.storage.format.StoreKeys;
 import io.headgate.store.Bytes;
 import io.headgate.store.CommitOutcome;
 import io.headgate.store.KeyRange;
+import io.headgate.store.KeyValue;
 import io.headgate.store.Limits;
 import io.headgate.store.Transaction;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,7 @@ public final class StagedStorage {
     private static final long ADVANCE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final StorageClaims claims;
-    private final Set<Bytes> bufferedKeys;
+    private final Runnable advance;
     private final StoreSnapshot snapshot;
     private final SessionHooks hooks;
     private final Map<Integer, StorageId> storages = new TreeMap<>();
@@ -38,12 +38,13 @@ public final class StagedStorage {
     private long revision;
     private long advancedAtNanos;
 
-    StagedStorage(StorageClaims claims, StoreSnapshot snapshot, Set<Bytes> bufferedKeys, SessionHooks hooks) {
-        this.bufferedKeys = bufferedKeys;
+    /** @param advance moves the transaction to the newest revision if it can, because the store forgets old ones */
+    StagedStorage(StorageClaims claims, StoreSnapshot snapshot, Runnable advance, SessionHooks hooks) {
+        this.advance = advance;
         this.claims = claims;
         this.snapshot = snapshot;
         this.hooks = hooks;
-        revision = snapshot.revision();
+        revision = snapshot.latest().revision();
         advancedAtNanos = claims.nanoTime();
     }
 
@@ -51,7 +52,7 @@ public final class StagedStorage {
     public StorageId create(boolean isIndex) {
         StorageId storage = hooks.whileWaiting(() -> StoreErrors.translating(() -> claims.claim(isIndex)));
         storages.put(storage.number(), storage);
-        snapshot.dependOn(KeyRange.of(StoreKeys.job(storage.number())));
+        snapshot.dependOn(KeyRange.of(StoreKeys.job(storage.number())), /* isPermanent= */ true);
         return storage;
     }
 
@@ -69,13 +70,20 @@ public final class StagedStorage {
     }
 
     public boolean hasKey(Bytes key) {
+        return get(key) != null;
+    }
+
+    @Nullable
+    Bytes get(Bytes key) {
         Bytes last = greatest.get(StoreKeys.storageNumber(key));
         if (last == null || key.compareTo(last) > 0) {
-            return false;
+            return null;
         }
-        return unsent.containsKey(key)
-                ? unsent.get(key) != null
-                : !snapshot.read(revision, KeyRange.of(key), 0).isEmpty();
+        if (unsent.containsKey(key)) {
+            return unsent.get(key);
+        }
+        KeyValue stored = snapshot.reader().read(revision, key);
+        return stored == null ? null : stored.value();
     }
 
     /** Writes a key, or deletes it if the value is null. Scans see that after {@link #flush}. */
@@ -102,9 +110,7 @@ public final class StagedStorage {
     /** Commits a step, and returns false if it must be tried again. */
     private boolean send(Map<Bytes, @Nullable Bytes> step) {
         if (claims.nanoTime() - advancedAtNanos >= ADVANCE_NANOS) {
-            snapshot.advance(bufferedKeys.stream()
-                    .filter(key -> !contains(StoreKeys.storageNumber(key)))
-                    .toList());
+            advance.run();
             advancedAtNanos = claims.nanoTime();
         }
         Transaction transaction = claims.beginStep(

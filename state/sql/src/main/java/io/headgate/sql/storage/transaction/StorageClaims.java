@@ -135,6 +135,8 @@ public final class StorageClaims {
             boolean isInUse = transaction.get(StoreKeys.CATALOG).stream()
                     .flatMap(catalog -> CatalogCodec.decode(catalog.value()).all(TableDefinition.class).stream())
                     .anyMatch(table -> StorageId.allOf(table).contains(storage));
+            // The job of a committed overlay clears it after the merge.
+            isInUse |= transaction.get(StoreKeys.job(storage.number())).isPresent();
             if (!isInUse) {
                 transaction.put(StoreKeys.job(storage.number()), new SchemaJob.Clear(storage.isIndex()).encode());
             }

@@ -41,9 +41,10 @@ public final class StoreErrors {
         return outcome;
     }
 
-    static void requireCommitted(CommitOutcome outcome) {
-        switch (outcome) {
-            case CommitOutcome.Committed _ -> {}
+    /** Returns the revision of a commit, or throws. */
+    static long requireCommitted(CommitOutcome outcome) {
+        return switch (outcome) {
+            case CommitOutcome.Committed(var revision) -> revision;
             case CommitOutcome.Conflict _ -> throw conflict();
             case CommitOutcome.TooOld _ -> throw tooOld();
             case CommitOutcome.Unknown(var _, var why) ->
@@ -51,10 +52,10 @@ public final class StoreErrors {
                                 SqlState.STATEMENT_COMPLETION_UNKNOWN,
                                 "it is not known whether the transaction was committed: " + why)
                         .withHint("Check its rows before you run it again.");
-        }
+        };
     }
 
-    static SqlException conflict() {
+    public static SqlException conflict() {
         return new SqlException(SqlState.SERIALIZATION_FAILURE, "could not serialize access due to concurrent update")
                 .withHint(RETRY);
     }

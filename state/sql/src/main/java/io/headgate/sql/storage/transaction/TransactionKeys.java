@@ -3,27 +3,30 @@ package io.headgate.sql.storage.transaction;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlLimits;
 import io.headgate.sql.error.SqlState;
+import io.headgate.sql.storage.format.Overlay;
 import io.headgate.sql.storage.format.SchemaJob;
 import io.headgate.sql.storage.format.StorageId;
 import io.headgate.sql.storage.format.StoreKeys;
 import io.headgate.store.Bytes;
-import io.headgate.store.IsolationLevel;
 import io.headgate.store.KeyRange;
 import io.headgate.store.KeyValue;
 import io.headgate.store.KeyValueBatch;
 import io.headgate.store.Limits;
 import io.headgate.store.Store;
 import io.headgate.store.Transaction;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys that a session reads and writes: a revision of the store, its staged storage, its buffered writes, and its
- * temporary tables, which are writes that are never sent. Confined to the session's thread.
+ * The keys that a session reads and writes: a revision of the store, its staged storage, its buffered and spilled
+ * writes, and its temporary tables, which are writes that are never sent. Confined to the session's thread.
  */
 public final class TransactionKeys {
     /** The snapshot that sees all writes. */
@@ -37,6 +40,11 @@ public final class TransactionKeys {
     private final PendingWrites writes = new PendingWrites();
     private final PendingWrites temporary = new PendingWrites();
     private final LockedRows locked = new LockedRows();
+    private final MovedRows moved = new MovedRows();
+    private final TableDirectory tables;
+
+    /** The keys that the running statement has scanned, by storage number. */
+    private final Map<Integer, Integer> scanned = new HashMap<>();
 
     private @Nullable StoreSnapshot snapshot;
 
@@ -44,23 +52,31 @@ public final class TransactionKeys {
     private Supplier<SqlException> absence = StoreErrors::noStore;
 
     private @Nullable StagedStorage staged;
+    private @Nullable SpilledWrites spilled;
+    private int spillCount;
     private int command;
+
+    /** The first command that a savepoint or a running statement may not see. */
+    private int settled;
+
     private boolean hasRead;
 
-    /** A state of the buffered writes. */
-    public record Mark(int writes, int temporary) {}
+    /** A state of the writes and of the dependencies that locks have added. */
+    public record Mark(int command, int lockedRows, int movedRows, int dependencies) {}
 
-    public TransactionKeys(SessionHooks hooks, TemporarySpace space) {
+    public TransactionKeys(SessionHooks hooks, TableDirectory tables, TemporarySpace space) {
         this.hooks = hooks;
+        this.tables = tables;
         temporarySpace = space.newShare();
     }
 
-    public void begin(Store store, Transaction transaction, IsolationLevel level) {
-        snapshot = new StoreSnapshot(store, transaction, level);
+    public void begin(Store store, Transaction transaction, SqlIsolation level) {
+        snapshot = new StoreSnapshot(store, tables, level, transaction, transaction.startedAt());
     }
 
     public void beginAt(Store store, long pastRevision) {
-        snapshot = new StoreSnapshot(store, pastRevision);
+        snapshot =
+                new StoreSnapshot(store, tables, SqlIsolation.REPEATABLE_READ, /* transaction= */ null, pastRevision);
     }
 
     /** Continues with temporary tables only. */
@@ -69,9 +85,23 @@ public final class TransactionKeys {
         absence = error;
     }
 
-    /** Returns the revision that is read, or 0. */
+    /** Returns whether the transaction reads the present state of a store, and so can lock rows. */
+    public boolean isLive() {
+        return snapshot != null && !snapshot.isPast();
+    }
+
+    public boolean hasLevel(SqlIsolation level) {
+        return snapshot != null && snapshot.level() == level;
+    }
+
+    /** Returns the transaction's access to what others have committed. */
+    public CommittedKeys committed() {
+        return snapshot().committed();
+    }
+
+    /** Returns the latest revision that is read, or 0. */
     public long revision() {
-        return snapshot == null ? 0 : snapshot.revision();
+        return snapshot == null ? 0 : snapshot.latest().revision();
     }
 
     private StoreSnapshot snapshot() {
@@ -83,11 +113,15 @@ public final class TransactionKeys {
 
     /** Starts a command, and returns the snapshot that sees the writes of all earlier ones. */
     public int nextCommand() {
-        return ++command;
+        command++;
+        if (snapshot != null) {
+            snapshot.beginCommand(command);
+        }
+        return command;
     }
 
     public boolean isChanged() {
-        return !writes.all().isEmpty() || !locked.isEmpty() || temporary.mark() > 0 || staged != null;
+        return !writes.all().isEmpty() || !locked.isEmpty() || temporary.hasUndo() || staged != null;
     }
 
     public boolean hasRead() {
@@ -108,38 +142,60 @@ public final class TransactionKeys {
         return number >= 0 && (staged == null || !staged.contains(number));
     }
 
-    /** Reads all keys of a short range, without the buffered writes. */
-    private List<KeyValue> readStored(KeyRange range) {
-        if (StoreKeys.storageNumber(range.from()) < 0) {
-            return List.of();
-        }
-        List<KeyValue> found = snapshot().read(revisionOf(range), range, 0);
-        recordRead(range);
-        return found;
+    int spillCount() {
+        return spillCount;
     }
 
-    /** Reads the first keys of a range without the buffered writes. Returns false if the range has no others. */
-    boolean readStored(KeyRange range, int limit, KeyScan.Mode mode, KeyValueBatch batch) {
-        if (StoreKeys.storageNumber(range.from()) < 0) {
-            return false;
+    /** Returns the view in which a snapshot finds a key. */
+    private StoreView viewOf(Bytes key, int atSnapshot) {
+        return isShared(key)
+                ? snapshot().viewOf(atSnapshot)
+                : new StoreView(Objects.requireNonNull(staged).revision(), Map.of());
+    }
+
+    /** Reads the first keys of a range without the writes in the heap, and returns the rest of the range or null. */
+    @Nullable
+    KeyRange readStored(KeyRange range, int atSnapshot, int limit, KeyScan.Mode mode, KeyValueBatch batch) {
+        Bytes first = range.from();
+        if (StoreKeys.storageNumber(first) < 0) {
+            return null;
         }
         boolean isBackward = mode == KeyScan.Mode.BACKWARD;
-        snapshot().readBatch(revisionOf(range), range, limit, isBackward, batch);
+        StoreView view = viewOf(first, atSnapshot);
+        KeyRange rest = snapshot()
+                .reader()
+                .readBatch(view.revision(), layers(view, first, atSnapshot), range, limit, isBackward, batch);
         if (mode == KeyScan.Mode.UNCHECKED) {
-            hasRead |= isShared(range.from());
-        } else if (batch.isComplete()) {
+            hasRead |= isShared(first);
+            return rest;
+        }
+        if (rest == null) {
             recordRead(range);
         } else {
-            Bytes last = batch.key(batch.size() - 1);
-            recordRead(isBackward ? new KeyRange(last, range.to()) : new KeyRange(range.from(), StoreKeys.after(last)));
+            recordRead(
+                    isBackward
+                            ? new KeyRange(Objects.requireNonNull(rest.to()), range.to())
+                            : new KeyRange(first, rest.from()));
         }
-        return !batch.isComplete();
+        if (batch.size() > 1) {
+            scanned.merge(StoreKeys.storageNumber(first), batch.size(), Integer::sum);
+        }
+        return rest;
     }
 
-    private long revisionOf(KeyRange range) {
-        return isShared(range.from())
-                ? snapshot().revision()
-                : Objects.requireNonNull(staged).revision();
+    private List<StoreReader.Layer> layers(StoreView view, Bytes key, int atSnapshot) {
+        Overlay committed = view.overlayOf(key);
+        StoreReader.Layer own = spilled == null ? null : spilled.layerOf(key, atSnapshot);
+        if (committed == null) {
+            return own == null ? List.of() : List.of(own);
+        }
+        var layer = new StoreReader.Layer(committed, view.revision(), LATEST);
+        return own == null ? List.of(layer) : List.of(layer, own);
+    }
+
+    /** Returns the numbers of keys that the running statement has scanned, by storage number. */
+    public Map<Integer, Integer> scanned() {
+        return scanned;
     }
 
     private void recordRead(KeyRange range) {
@@ -151,18 +207,31 @@ public final class TransactionKeys {
 
     /** Reads a key at the transaction's revision, without depending on it. */
     public @Nullable KeyValue peek(Bytes key) {
-        List<KeyValue> found = snapshot().read(revision(), KeyRange.of(key), 0);
-        return found.isEmpty() ? null : found.getFirst();
+        return snapshot().reader().read(revision(), key);
     }
 
     public @Nullable Bytes get(Bytes key, int atSnapshot) {
+        Overlay.Version own = written(key, atSnapshot);
+        if (own != null || StoreKeys.storageNumber(key) < 0) {
+            return own == null ? null : own.value();
+        }
+        Bytes value = snapshot().reader().get(viewOf(key, atSnapshot), key);
+        recordRead(KeyRange.of(key));
+        return value;
+    }
+
+    /** Returns the transaction's own version of a key that a snapshot sees, or null. */
+    private Overlay.@Nullable Version written(Bytes key, int atSnapshot) {
         PendingWrites.Version newest = pending(key).all().get(key);
         PendingWrites.Version visible = newest == null ? null : newest.at(atSnapshot);
         if (visible != null) {
-            return visible.value();
+            return new Overlay.Version(visible.command(), visible.value());
         }
-        List<KeyValue> found = readStored(KeyRange.of(key));
-        return found.isEmpty() ? null : found.getFirst().value();
+        return spilled == null ? null : spilled.get(key, atSnapshot);
+    }
+
+    public boolean isWritten(Bytes key) {
+        return written(key, LATEST) != null;
     }
 
     /** Scans a range within one table or index. */
@@ -196,48 +265,62 @@ public final class TransactionKeys {
      * commits fails. The ranges of consecutive row numbers touch, and so count as one.
      */
     public boolean reserve(KeyRange range) {
-        return !pending(range.from()).all().containsKey(range.from()) && isUnusedInStore(range);
+        return !isWritten(range.from()) && isUnusedInStore(range);
     }
 
     /** Returns whether a key has no value after all writes so far. Cheap for ascending keys that have none. */
     public boolean isUnused(Bytes key) {
-        return pending(key).all().containsKey(key) ? get(key, LATEST) == null : isUnusedInStore(KeyRange.of(key));
+        Overlay.Version own = written(key, LATEST);
+        return own == null ? isUnusedInStore(KeyRange.of(key)) : own.value() == null;
     }
 
     /** Checks a range whose only possible key is its first. */
     private boolean isUnusedInStore(KeyRange range) {
         if (!isShared(range.from())) {
-            return readStored(range).isEmpty();
+            return get(range.from(), LATEST) == null;
         }
         boolean isUnused = snapshot().isUnused(range.from());
-        recordRead(range);
+        if (isUnused) {
+            hasRead = true;
+            snapshot().dependencies().recordUnused(range);
+        } else {
+            recordRead(range);
+        }
         return isUnused;
     }
 
     public boolean isWrittenByThisCommand(Bytes key) {
-        PendingWrites.Version newest = pending(key).all().get(key);
-        return newest != null && newest.command() == command;
+        Overlay.Version own = written(key, LATEST);
+        return own != null && own.command() == command;
     }
 
     /** Makes the commit fail, at every level, if another transaction changes a range first. */
     public void dependOn(KeyRange range) {
         if (isShared(range.from())) {
-            snapshot().dependOn(range);
+            snapshot().dependOn(range, /* isPermanent= */ false);
         }
     }
 
-    /** Makes the commit fail if another transaction first changes a row, or commits an exclusive lock on it. */
-    public void lock(Bytes key, boolean isExclusive) {
-        dependOn(KeyRange.of(key));
-        if (isExclusive
-                && isShared(key)
-                && !snapshot().isPast()
-                && !writes.all().containsKey(key)) {
-            Bytes value = get(key, LATEST);
-            if (value != null) {
-                locked.add(key, value);
-            }
+    /** Makes the commit write a row back unchanged, so that it conflicts with others that have locked the row. */
+    public void writeBack(Bytes key) {
+        Bytes value = isWritten(key) ? null : get(key, LATEST);
+        if (value != null) {
+            locked.add(key, value);
         }
+    }
+
+    /** Records a change of a row's primary key, for the transactions that wait for the row. */
+    public void recordMove(Bytes from, Bytes to) {
+        moved.add(from, to);
+    }
+
+    /** Moves to the newest revision, and returns false if that would change what the transaction has read. */
+    public boolean advance() {
+        return hooks.whileWaiting(() -> snapshot().advance(sharedWrites()));
+    }
+
+    private List<Bytes> sharedWrites() {
+        return writes.all().keySet().stream().filter(this::isShared).toList();
     }
 
     /** Throws unless the transaction may change the store. */
@@ -258,11 +341,13 @@ public final class TransactionKeys {
         }
         checkMayWrite();
         writes.put(key, value, command);
-        if (writes.all().size() > Limits.MAX_COMMIT_WRITES || writes.bytes() > Limits.MAX_REQUEST_BYTES) {
+        if (isFull() && !spill()) {
             throw new SqlException(
                             SqlState.PROGRAM_LIMIT_EXCEEDED,
                             "the transaction changes more than one commit can hold: " + Limits.MAX_COMMIT_WRITES
                                     + " rows and index entries, or " + Limits.MAX_REQUEST_BYTES + " bytes")
+                    .withDetail(
+                            "Larger transactions need the embedded store, with all nodes upgraded and no format hold.")
                     .withHint("Change fewer rows at a time, or COPY into an empty table.");
         }
         if (writes.undoBytes() > SqlLimits.MAX_UNDO_BYTES) {
@@ -271,6 +356,51 @@ public final class TransactionKeys {
                             "too much was changed since a savepoint: more than " + SqlLimits.MAX_UNDO_BYTES + " bytes")
                     .withHint("RELEASE savepoints that are not needed.");
         }
+    }
+
+    private boolean isFull() {
+        return writes.all().size() > Limits.MAX_COMMIT_WRITES || writes.bytes() > Limits.MAX_REQUEST_BYTES;
+    }
+
+    /** Moves the largest parts of the writes out of the heap, and returns whether the rest fits into a commit. */
+    private boolean spill() {
+        var sizes = new HashMap<StorageId, Long>();
+        writes.all().forEach((key, version) -> {
+            StorageId storage = StorageId.ofKey(key);
+            if (storage != null) {
+                sizes.merge(storage, ENTRY_HEAP + PendingWrites.size(key, version.value()), Long::sum);
+            }
+        });
+        List<StorageId> largestFirst = sizes.keySet().stream()
+                .sorted(Comparator.<StorageId, Long>comparing(storage -> sizes.getOrDefault(storage, 0L))
+                        .reversed()
+                        .thenComparingInt(StorageId::number))
+                .toList();
+        for (StorageId storage : largestFirst) {
+            if (isSpilled(storage) || (isHalfFull() && tables.prepareSpill(storage))) {
+                spill(storage);
+            }
+        }
+        return !isFull();
+    }
+
+    private void spill(StorageId storage) {
+        if (spilled == null) {
+            spilled = new SpilledWrites(staged());
+        }
+        spillCount++;
+        spilled.take(storage, writes, command, settled);
+    }
+
+    public boolean isSpilled(StorageId storage) {
+        return spilled != null && spilled.contains(storage);
+    }
+
+    /** Spills the remaining writes to the storage that has an overlay, and returns the overlays for the commit. */
+    public List<Overlay> completeOverlays() {
+        List<Overlay> overlays = spilled == null ? List.of() : List.copyOf(spilled.overlays());
+        overlays.forEach(overlay -> spill(overlay.target()));
+        return overlays;
     }
 
     private long temporaryHeap() {
@@ -294,11 +424,11 @@ public final class TransactionKeys {
     /** Removes all keys of a storage that the catalog no longer names: at the commit if they are few, else by a job. */
     public void drop(StorageId storage) {
         KeyRange range = storage.range();
-        pending(range.from()).discard(range);
+        pending(range.from()).discard(range, command);
         if (!isShared(range.from())) {
             return;
         }
-        List<KeyValue> stored = snapshot().read(revision(), range, SqlLimits.MAX_KEYS_DROPPED_AT_ONCE);
+        List<KeyValue> stored = snapshot().reader().read(revision(), range, SqlLimits.MAX_KEYS_DROPPED_AT_ONCE);
         hasRead = true;
         if (stored.size() == SqlLimits.MAX_KEYS_DROPPED_AT_ONCE || (isHalfFull() && !stored.isEmpty())) {
             put(StoreKeys.job(storage.number()), new SchemaJob.Clear(storage.isIndex()).encode());
@@ -309,10 +439,10 @@ public final class TransactionKeys {
     }
 
     /** Returns the transaction's staged storage. */
-    public StagedStorage staged(StorageClaims claims) {
+    public StagedStorage staged() {
         checkMayWrite();
         if (staged == null) {
-            staged = new StagedStorage(claims, snapshot(), writes.all().keySet(), hooks);
+            staged = new StagedStorage(tables.claims(), snapshot(), this::advance, hooks);
         }
         return staged;
     }
@@ -326,65 +456,86 @@ public final class TransactionKeys {
         StagedStorage target = Objects.requireNonNull(staged);
         writes.within(storage.range()).forEach((key, version) -> target.put(key, version.value()));
         target.flush();
-        writes.discard(storage.range());
+        writes.discard(storage.range(), command);
     }
 
+    /** Returns a mark before all later writes, which belong to a new command. */
     public Mark mark() {
-        return new Mark(writes.mark(), temporary.mark());
+        return new Mark(
+                ++command,
+                locked.mark(),
+                moved.mark(),
+                snapshot == null ? 0 : snapshot.locked().mark());
     }
 
     public void undoTo(Mark mark) {
-        writes.undoTo(mark.writes());
-        temporary.undoTo(mark.temporary());
+        writes.undoTo(mark.command());
+        temporary.undoTo(mark.command());
+        locked.undoTo(mark.lockedRows());
+        moved.undoTo(mark.movedRows());
+        if (snapshot != null) {
+            snapshot.locked().undoTo(mark.dependencies());
+        }
+        if (spilled != null) {
+            spilled.undo(mark.command(), command++);
+        }
         if (staged != null) {
             staged.discardUnsent();
         }
     }
 
-    /** Frees the versions that only earlier marks and snapshots need. */
+    /** Frees the versions and views that only earlier marks and snapshots need. */
     public void forgetMarks() {
         writes.settle(/* keepsDeletions= */ true);
+        settled = command + 1;
+        if (snapshot != null) {
+            snapshot.forgetCommands();
+        }
     }
 
-    /** Commits the writes with some more, and keeps the changes to temporary tables. {@link #end} must follow. */
-    public void commit(Map<Bytes, Bytes> more, CatalogCheck catalogCheck) {
+    public boolean hasMovedRows() {
+        return !moved.isEmpty();
+    }
+
+    /**
+     * Commits the writes with some more, and keeps the changes to temporary tables. {@link #end} must follow.
+     *
+     * @param publishesOverlays whether {@code more} has jobs to merge overlays
+     * @param recordsMoves whether the changes of primary keys are stored
+     * @return the revision, or 0 if the store had nothing to commit
+     */
+    public long commit(Map<Bytes, Bytes> more, boolean publishesOverlays, boolean recordsMoves) {
         if (staged != null) {
             // In the final commit they would conflict with the load's own steps.
             staged.all().forEach(this::flush);
         }
+        long revision = 0;
         if (!writes.all().isEmpty() || !locked.isEmpty() || !more.isEmpty()) {
-            var all = new TreeMap<Bytes, @Nullable Bytes>(lockWrites());
+            Optional<Map<Bytes, Bytes>> rows = locked.besides(writes, maxCommitWrites());
+            var all = new TreeMap<Bytes, @Nullable Bytes>(rows.orElse(Map.of()));
             writes.all().forEach((key, version) -> all.put(key, version.value()));
+            List<Bytes> checked = List.copyOf(all.keySet());
             all.putAll(more);
+            if (rows.isEmpty()) {
+                // Too many rows are locked to write them back. Every transaction depends on the catalog instead, and
+                // this key distinguishes that write from a change of other tables.
+                all.put(StoreKeys.LOCK_OF_ALL_ROWS, Bytes.EMPTY);
+            }
+            if (recordsMoves && all.size() < maxCommitWrites()) {
+                all.put(StoreKeys.MOVED_ROWS, moved.encode());
+            }
+            boolean touchesCatalog = (rows.isEmpty() || publishesOverlays) && !more.containsKey(StoreKeys.CATALOG);
             StoreSnapshot ending = snapshot();
-
-            hooks.whileWaiting(() -> StoreErrors.translating(() -> {
-                ending.commit(all, catalogCheck);
-                return true;
-            }));
+            revision = hooks.whileWaiting(
+                    () -> StoreErrors.translating(() -> ending.commit(all, checked, touchesCatalog)));
         }
         temporary.settle(/* keepsDeletions= */ false);
-    }
-
-    /**
-     * Returns the writes that make row locks conflict. For too many rows, these are the catalog, on which every
-     * transaction depends, and a key that distinguishes this write from a change of other tables.
-     */
-    private Map<Bytes, Bytes> lockWrites() {
-        if (locked.isEmpty()) {
-            return Map.of();
-        }
-        return locked.besides(writes, maxCommitWrites())
-                .orElseGet(() -> Map.of(
-                        StoreKeys.LOCK_OF_ALL_ROWS,
-                        Bytes.EMPTY,
-                        StoreKeys.CATALOG,
-                        Objects.requireNonNull(peek(StoreKeys.CATALOG)).value()));
+        return revision;
     }
 
     /** Forgets the keys of a temporary storage between transactions. */
     public void dropTemporary(StorageId storage) {
-        temporary.discard(storage.range());
+        temporary.discard(storage.range(), command);
         temporary.settle(/* keepsDeletions= */ false);
         temporarySpace.resize(temporaryHeap());
     }
@@ -395,8 +546,12 @@ public final class TransactionKeys {
         locked.clear();
         temporary.undoTo(0);
         temporarySpace.resize(temporaryHeap());
+        moved.undoTo(0);
+        scanned.clear();
         snapshot = null;
+        spilled = null;
         command = 0;
+        settled = 0;
         hasRead = false;
         if (staged != null) {
             staged.release();

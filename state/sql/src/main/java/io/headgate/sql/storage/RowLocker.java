@@ -1,0 +1,475 @@
+package io.headgate.sql.storage;
+
+import io.headgate.sql.catalog.TableDefinition;
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlLimits;
+import io.headgate.sql.error.SqlState;
+import io.headgate.sql.storage.format.StorageId;
+import io.headgate.sql.storage.lock.RowLockMode;
+import io.headgate.sql.storage.lock.TransactionLocks;
+import io.headgate.sql.storage.lock.TransactionLocks.OnRow;
+import io.headgate.sql.storage.transaction.CommittedKeys;
+import io.headgate.sql.storage.transaction.SqlIsolation;
+import io.headgate.sql.storage.transaction.StoreErrors;
+import io.headgate.sql.storage.transaction.StoreView;
+import io.headgate.sql.storage.transaction.TransactionKeys;
+import io.headgate.sql.syntax.tree.SqlQuery.LockWait;
+import io.headgate.store.Bytes;
+import io.headgate.store.KeyRange;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Locks rows and unique keys for one session's transaction, and finds out what their previous holders have changed.
+ * Confined to the session's thread.
+ *
+ * <p>A lock may be a round trip to another site. So a lock whose outcome the statement does not need is only
+ * {@linkplain #request requested}, and all requests are acquired together at the end of the statement. Rows that {@code
+ * READ COMMITTED} must evaluate again, and those of a locking clause, are {@linkplain #lock locked} a batch at a time.
+ */
+public final class RowLocker {
+    /** The rows that a statement changes or scans in a table before it counts as a backfill. */
+    private static final int BACKFILL_ROWS = 1_000;
+
+    /** The time for which a statement that has only scanned many rows holds up the table's writers. */
+    private static final int SCAN_WAIT_MILLIS = 500;
+
+    /** The state of a row after an attempt to lock it. */
+    public sealed interface Outcome {
+        Outcome CURRENT = new Current();
+        Outcome SKIPPED = new Skipped();
+        Outcome DELETED = new Deleted();
+
+        /** The row is locked, and is as the statement read it. */
+        record Current() implements Outcome {}
+
+        /** The row is locked by another transaction, and the statement has {@code SKIP LOCKED}. */
+        record Skipped() implements Outcome {}
+
+        /** Another transaction has deleted the row. */
+        record Deleted() implements Outcome {}
+
+        /** The row is locked, and another transaction has updated it. */
+        record Updated(StoredRow row) implements Outcome {}
+    }
+
+    /** @param ifTaken the error if another transaction has inserted this key; null unless it is a new key */
+    private record Request(TableDefinition table, @Nullable Supplier<SqlException> ifTaken) {}
+
+    /** The use of a row by a foreign key. */
+    private record Reference(int constraint, Bytes row) {}
+
+    private final SessionTransaction transaction;
+    private final TransactionKeys keys;
+    private final TransactionLocks locks;
+    private final TableLocker tables;
+    private Map<OnRow, Request> requests = new LinkedHashMap<>();
+    private Set<Reference> references = new HashSet<>();
+
+    /** The locks and dependencies in each table, by oid. */
+    private final Map<Integer, Integer> counts = new HashMap<>();
+
+    RowLocker(SessionTransaction transaction, TransactionKeys keys, TransactionLocks locks, TableLocker tables) {
+        this.transaction = transaction;
+        this.keys = keys;
+        this.locks = locks;
+        this.tables = tables;
+    }
+
+    /** Returns whether a statement continues with the newest version of a row that it has waited for. */
+    public boolean isReadCommitted() {
+        return keys.hasLevel(SqlIsolation.READ_COMMITTED);
+    }
+
+    private boolean needsLocks(TableDefinition table, RowLockMode mode) {
+        return transaction.isShared(table) && !locks.holdsAllRows(table.oid(), mode);
+    }
+
+    /** Locks a row or an index entry by the end of the statement. */
+    void request(TableDefinition table, Bytes key, RowLockMode mode) {
+        if (needsLocks(table, mode)) {
+            add(table, new OnRow(table.oid(), key, mode), null);
+        }
+    }
+
+    /** Locks a unique key that is unused in the latest view, and fails if another transaction inserts it first. */
+    void requestNew(TableDefinition table, Bytes key, Supplier<SqlException> ifTaken) {
+        if (needsLocks(table, RowLockMode.WRITE) && !keys.isWritten(key)) {
+            recheckOnChange(KeyRange.of(key), () -> {
+                if (committedValue(key) != null) {
+                    throw ifTaken.get();
+                }
+            });
+            add(table, new OnRow(table.oid(), key, RowLockMode.WRITE), ifTaken);
+        }
+    }
+
+    /** Registers a new row of a table without a primary key, which needs no lock of its own. */
+    void requestNumbered(TableDefinition table, Bytes key) {
+        if (needsLocks(table, RowLockMode.WRITE)) {
+            if (isReadCommitted()) {
+                keys.dependOn(KeyRange.of(key));
+            }
+            add(table, new OnRow(table.oid(), /* key= */ null, RowLockMode.WRITE), null);
+        }
+    }
+
+    /** Keeps a referenced row from being deleted. {@code recheck} throws unless the reference is still valid. */
+    void requestReferenced(TableDefinition table, Bytes key, int constraint, Runnable recheck) {
+        if (needsLocks(table, RowLockMode.KEY_SHARE)
+                && !keys.isWritten(key)
+                && references.add(new Reference(constraint, key))) {
+            recheckOnChange(KeyRange.of(key), recheck);
+            add(table, new OnRow(table.oid(), key, RowLockMode.KEY_SHARE), null);
+        }
+    }
+
+    private void add(TableDefinition table, OnRow row, @Nullable Supplier<SqlException> ifTaken) {
+        if (!locks.holds(row) && requests.putIfAbsent(row, new Request(table, ifTaken)) == null) {
+            count(table, row.mode(), 1);
+        }
+    }
+
+    /** At {@code READ COMMITTED}, makes a change of a range run a check, which throws if the change matters. */
+    void dependOn(TableDefinition table, KeyRange range, Runnable recheck) {
+        if (isReadCommitted() && needsLocks(table, RowLockMode.SHARE)) {
+            recheckOnChange(range, recheck);
+            count(table, RowLockMode.SHARE, 1);
+        }
+    }
+
+    private void recheckOnChange(KeyRange range, Runnable recheck) {
+        if (isReadCommitted()) {
+            keys.committed().recheckOnChange(range, keys.committed().viewOf(TransactionKeys.LATEST), recheck);
+        }
+    }
+
+    /** Returns the committed value of a key in the latest view, whatever this transaction has written. */
+    @Nullable
+    Bytes committedValue(Bytes key) {
+        CommittedKeys committed = keys.committed();
+        return committed.get(committed.viewOf(TransactionKeys.LATEST), key);
+    }
+
+    private void count(TableDefinition table, RowLockMode mode, int more) {
+        if (counts.merge(table.oid(), more, Integer::sum) > SqlLimits.MAX_ROW_LOCKS) {
+            lockAll(table, mode);
+        }
+    }
+
+    /** Acquires the requested locks, and fails if their previous holders have made the statement's changes invalid. */
+    void acquireRequested() {
+        if (requests.isEmpty()) {
+            return;
+        }
+        if (!isReadCommitted() && transaction.mayRestart()) {
+            protectBackfill();
+        }
+        Map<OnRow, Request> all = requests;
+        requests = new LinkedHashMap<>();
+        all.entrySet()
+                .removeIf(each ->
+                        !needsLocks(each.getValue().table(), each.getKey().mode()));
+        var byTable = new LinkedHashMap<Integer, List<OnRow>>();
+        all.keySet()
+                .forEach(row -> byTable.computeIfAbsent(row.table(), _ -> new ArrayList<>())
+                        .add(row));
+        for (List<OnRow> rows : byTable.values()) {
+            TableDefinition table =
+                    Objects.requireNonNull(all.get(rows.getFirst())).table();
+            RowLockMode strongest = rows.stream()
+                    .map(OnRow::mode)
+                    .max(Comparator.naturalOrder())
+                    .orElseThrow();
+            acquire(table, rows, strongest);
+            StoreView view = tables.afterGrant(table, strongest);
+            if (!isReadCommitted() && view.revision() > keys.revision()) {
+                checkUnchanged(
+                        rows, view, row -> Objects.requireNonNull(all.get(row)).ifTaken());
+            }
+        }
+        if (isReadCommitted()) {
+            keys.committed().verifyNew();
+        }
+    }
+
+    private void acquire(TableDefinition table, List<OnRow> rows, RowLockMode strongest) {
+        try {
+            locks.lockRows(rows);
+        } catch (SqlException failed) {
+            if (failed.state() != SqlState.OUT_OF_MEMORY) {
+                throw failed;
+            }
+            lockAll(table, strongest);
+        }
+    }
+
+    /** Fails a transaction with one snapshot if rows that it has locked have changed since. */
+    private void checkUnchanged(
+            List<OnRow> rows, StoreView view, Function<OnRow, @Nullable Supplier<SqlException>> ifTaken) {
+        CommittedKeys committed = keys.committed();
+        List<Bytes> named =
+                rows.stream().map(OnRow::key).filter(Objects::nonNull).toList();
+        Set<Bytes> changed = Set.copyOf(committed.changed(named, committed.viewOf(TransactionKeys.LATEST), view));
+        for (OnRow row : rows) {
+            Bytes key = row.key();
+            if (key == null || !changed.contains(key)) {
+                continue;
+            }
+            boolean exists = committed.get(view, key) != null;
+            if (exists && row.mode() == RowLockMode.KEY_SHARE) {
+                continue;
+            }
+            if (transaction.mayRestart() && !transaction.isInBlock()) {
+                // The locks stay, so the next attempt cannot lose these rows again.
+                throw new StatementRestart(null);
+            }
+            Supplier<SqlException> taken = ifTaken.apply(row);
+            throw exists && taken != null && keys.hasLevel(SqlIsolation.REPEATABLE_READ)
+                    ? taken.get()
+                    : StoreErrors.conflict();
+        }
+    }
+
+    /**
+     * A statement that changes many rows on one snapshot, or at {@code SERIALIZABLE} scans many, would nearly always
+     * conflict with a table's other writers. It makes them wait instead.
+     */
+    private void protectBackfill() {
+        if (requests.size() >= BACKFILL_ROWS) {
+            var changed = new LinkedHashMap<TableDefinition, Integer>();
+            requests.forEach((row, request) -> {
+                if (request.ifTaken() == null && row.mode() != RowLockMode.KEY_SHARE) {
+                    changed.merge(request.table(), 1, Integer::sum);
+                }
+            });
+            changed.forEach((table, count) -> {
+                if (count >= BACKFILL_ROWS) {
+                    lockAll(table, RowLockMode.WRITE);
+                }
+            });
+        }
+        if (keys.hasLevel(SqlIsolation.SERIALIZABLE)) {
+            keys.scanned().forEach((storage, count) -> {
+                if (count >= BACKFILL_ROWS) {
+                    tables.tableOf(storage).ifPresent(this::protectScan);
+                }
+            });
+        }
+    }
+
+    private void protectScan(TableDefinition table) {
+        boolean isWritten = requests.keySet().stream()
+                .anyMatch(row -> row.table() == table.oid() && row.mode() != RowLockMode.KEY_SHARE);
+        RowLockMode mode = isWritten ? RowLockMode.WRITE : RowLockMode.SHARE;
+        if (needsLocks(table, mode) && locks.lockAllRowsIfSoon(table.oid(), mode, SCAN_WAIT_MILLIS)) {
+            if (!tables.catchUpWith(table, mode)) {
+                throw new StatementRestart(null);
+            }
+            keys.dependOn(StorageId.of(table).range());
+        }
+    }
+
+    /**
+     * Locks all rows of a table, and makes the commit depend on all of them. If that has to wait, the statement starts
+     * again where possible: writers that wait for its rows would otherwise be in a deadlock with it.
+     */
+    void lockAll(TableDefinition table, RowLockMode wanted) {
+        RowLockMode mode = wanted == RowLockMode.KEY_SHARE ? RowLockMode.SHARE : wanted;
+        if (!needsLocks(table, mode)) {
+            return;
+        }
+        boolean isLocked = locks.tryLockAllRows(table.oid(), mode);
+        if (!isLocked && !transaction.mayRestart()) {
+            locks.lockAllRows(table.oid(), mode);
+            isLocked = true;
+        }
+        if (!isLocked || !tables.catchUpWith(table, mode)) {
+            throw transaction.mayRestart() ? new StatementRestart(() -> lockAll(table, mode)) : StoreErrors.conflict();
+        }
+        if (isReadCommitted()) {
+            keys.committed().verifyNew();
+        }
+        keys.dependOn(StorageId.of(table).range());
+    }
+
+    /**
+     * Locks rows that a snapshot has read, and returns the outcome for each.
+     *
+     * @throws SqlException unless at {@code READ COMMITTED}, if one of them has changed
+     */
+    public List<Outcome> lock(TableDefinition table, List<Bytes> ids, RowLockMode mode, LockWait wait, int snapshot) {
+        if (!transaction.isShared(table)) {
+            return Collections.nCopies(ids.size(), Outcome.CURRENT);
+        }
+        return lock(table, ids, mode, wait, keys.committed().viewOf(snapshot));
+    }
+
+    private List<Outcome> lock(
+            TableDefinition table, List<Bytes> ids, RowLockMode mode, LockWait wait, StoreView since) {
+        if (wait == LockWait.WAIT && needsLocks(table, mode)) {
+            count(table, mode, (int) ids.stream()
+                    .filter(id -> !locks.holds(new OnRow(table.oid(), id, mode)))
+                    .count());
+        }
+        var added = new LinkedHashSet<OnRow>();
+        if (needsLocks(table, mode)) {
+            ids.stream()
+                    .map(id -> new OnRow(table.oid(), id, mode))
+                    .filter(row -> !locks.holds(row))
+                    .forEach(added::add);
+        }
+        Set<Bytes> skipped = acquire(table, List.copyOf(added), mode, wait);
+        StoreView view = tables.afterGrant(table, mode);
+        List<Bytes> locked = skipped.isEmpty()
+                ? ids
+                : ids.stream().filter(id -> !skipped.contains(id)).toList();
+        Set<Bytes> changed = Set.of();
+        if (isReadCommitted()) {
+            changed = Set.copyOf(keys.committed().changed(locked, since, view));
+        } else if (view.revision() > keys.revision()) {
+            checkUnchanged(
+                    locked.stream().map(id -> new OnRow(table.oid(), id, mode)).toList(), view, _ -> null);
+        }
+        var outcomes = new ArrayList<Outcome>(ids.size());
+        for (Bytes id : ids) {
+            var row = new OnRow(table.oid(), id, mode);
+            if (skipped.contains(id)) {
+                outcomes.add(Outcome.SKIPPED);
+                continue;
+            }
+            boolean isChanged = changed.contains(id) && !keys.isWritten(id);
+            Bytes value = isChanged ? keys.committed().get(view, id) : null;
+            if (isChanged && value == null) {
+                if (added.remove(row)) {
+                    locks.unlock(row);
+                }
+                outcomes.add(follow(table, id, mode, wait, since, view));
+                continue;
+            }
+            dependOnLocked(id, mode, /* isNew= */ added.remove(row), view);
+            outcomes.add(value == null ? Outcome.CURRENT : updated(table, id, value));
+        }
+        return outcomes;
+    }
+
+    /** Acquires locks at once, and returns the keys of the rows that it has skipped. */
+    private Set<Bytes> acquire(TableDefinition table, List<OnRow> rows, RowLockMode mode, LockWait wait) {
+        if (rows.isEmpty()) {
+            return Set.of();
+        }
+        if (wait == LockWait.WAIT) {
+            acquire(table, rows, mode);
+            return Set.of();
+        }
+        var skipped = new HashSet<Bytes>();
+        for (int next = 0; next < rows.size(); next++) {
+            next += locks.tryLockRows(rows.subList(next, rows.size()));
+            if (next < rows.size() && wait == LockWait.NOWAIT) {
+                throw new SqlException(
+                        SqlState.LOCK_NOT_AVAILABLE,
+                        "could not obtain lock on row in relation \"" + table.name() + "\"");
+            } else if (next < rows.size()) {
+                skipped.add(Objects.requireNonNull(rows.get(next).key()));
+            }
+        }
+        return skipped;
+    }
+
+    private void dependOnLocked(Bytes id, RowLockMode mode, boolean isNew, StoreView view) {
+        KeyRange range = KeyRange.of(id);
+        if (!isReadCommitted()) {
+            keys.dependOn(range);
+        } else if (isNew && mode == RowLockMode.KEY_SHARE && !keys.isWritten(id)) {
+            keys.committed().recheckOnChange(range, view, () -> {
+                if (committedValue(id) == null) {
+                    throw StoreErrors.conflict();
+                }
+            });
+        } else if (isNew) {
+            keys.committed().recheckOnChange(range, view, /* recheck= */ null);
+        }
+        if (mode.isExclusiveRead()) {
+            keys.writeBack(id);
+        }
+    }
+
+    /** Locks the successor of a row that is no longer under its key, if its primary key was changed. */
+    private Outcome follow(
+            TableDefinition table, Bytes id, RowLockMode mode, LockWait wait, StoreView since, StoreView view) {
+        Bytes moved = keys.committed().follow(id, since, view);
+        Bytes value = moved.equals(id) || keys.isWritten(moved)
+                ? null
+                : keys.committed().get(view, moved);
+        if (value == null) {
+            return Outcome.DELETED;
+        }
+        Outcome outcome = lock(table, List.of(moved), mode, wait, view).getFirst();
+        return outcome instanceof Outcome.Current ? updated(table, moved, value) : outcome;
+    }
+
+    private static Outcome updated(TableDefinition table, Bytes id, Bytes value) {
+        return new Outcome.Updated(new StoredRow(id, new WholeRows(table).decode(value), false));
+    }
+
+    /** Locks a row that the latest view has, and returns false if it has changed meanwhile. */
+    boolean lockIfCurrent(TableDefinition table, Bytes id, RowLockMode mode) {
+        return lock(table, List.of(id), mode, LockWait.WAIT, TransactionKeys.LATEST)
+                        .getFirst()
+                instanceof Outcome.Current;
+    }
+
+    /** At {@code READ COMMITTED}, waits until no other transaction is changing some keys, and moves past its commit. */
+    void awaitWriters(TableDefinition table, List<Bytes> ids) {
+        if (isReadCommitted() && needsLocks(table, RowLockMode.SHARE)) {
+            locks.awaitWriters(table.oid(), ids);
+            tables.afterGrant(table, RowLockMode.SHARE);
+        }
+    }
+
+    /**
+     * At {@code READ COMMITTED}, locks unique keys at once, and moves past the commits of their previous holders.
+     *
+     * @return an action that releases them, if they are not going to be inserted
+     */
+    Runnable lockKeys(TableDefinition table, List<Bytes> uniqueKeys) {
+        if (!isReadCommitted() || !needsLocks(table, RowLockMode.WRITE)) {
+            return () -> {};
+        }
+        List<OnRow> added = uniqueKeys.stream()
+                .map(key -> new OnRow(table.oid(), key, RowLockMode.WRITE))
+                .filter(row -> !locks.holds(row))
+                .toList();
+        count(table, RowLockMode.WRITE, added.size());
+        acquire(table, added, RowLockMode.WRITE, LockWait.WAIT);
+        tables.afterGrant(table, RowLockMode.WRITE);
+        return () -> added.forEach(locks::unlock);
+    }
+
+    /** Forgets the requests of a statement that has failed, and the references that a rollback may have undone. */
+    void undo() {
+        if (!requests.isEmpty()) {
+            requests = new LinkedHashMap<>();
+        }
+        if (!references.isEmpty()) {
+            references = new HashSet<>();
+        }
+    }
+
+    void end() {
+        undo();
+        counts.clear();
+    }
+}
