@@ -24,6 +24,7 @@ public final class TestDatabase implements AutoCloseable {
     private final MemberStore store = new MemberStore(member, Duration.ofSeconds(5));
     private final SqlEngine engine;
     private final List<Client> clients = new ArrayList<>();
+    private long lastSeed;
 
     public TestDatabase(SystemTable... tables) {
         engine = new SqlEngine(store, () -> List.of(tables));
@@ -35,6 +36,11 @@ public final class TestDatabase implements AutoCloseable {
 
     public SqlEngine engine() {
         return engine;
+    }
+
+    /** Returns a seed that no other node of this database has, so that their random identifiers differ. */
+    public synchronized long newSeed() {
+        return ++lastSeed;
     }
 
     /** Opens a session with all permissions, which is closed with the database. */

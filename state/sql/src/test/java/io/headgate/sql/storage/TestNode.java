@@ -11,22 +11,27 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /** An engine with a clock that only pauses advance, and whose background work runs when a test asks for it. */
 final class TestNode implements SqlEnvironment {
+    /** The thread that keeps locks alive. It runs in real time, in which the store's lock table expires them. */
+    private static final String KEEP_ALIVE = "sql-locks";
+
     private final TestDatabase database;
     private final SqlEngine engine;
-    private final Random random = new Random(1);
+    private final Random random;
     private final List<String> events = new ArrayList<>();
-    private long nanos;
+    private final AtomicLong nanos = new AtomicLong();
     private long stopAtNanos = Long.MAX_VALUE;
     private Runnable backgroundTask = () -> {};
 
     TestNode(TestDatabase database, BooleanSupplier isFleetUpgraded) {
         this.database = database;
+        random = new Random(database.newSeed());
         engine = new SqlEngine(database.store(), List::of, this, _ -> isFleetUpgraded.getAsBoolean());
     }
 
@@ -40,7 +45,7 @@ final class TestNode implements SqlEnvironment {
 
     /** Runs the background work until it is done, or has waited for so long. */
     void maintain(Duration atMost) {
-        stopAtNanos = nanos + atMost.toNanos();
+        stopAtNanos = nanos.get() + atMost.toNanos();
         backgroundTask.run();
         stopAtNanos = Long.MAX_VALUE;
         Thread.interrupted();
@@ -56,12 +61,12 @@ final class TestNode implements SqlEnvironment {
 
     @Override
     public long nanoTime() {
-        return nanos;
+        return nanos.get();
     }
 
     @Override
     public long wallMillis() {
-        return 1_700_000_000_000L + nanos / 1_000_000;
+        return 1_700_000_000_000L + nanos.get() / 1_000_000;
     }
 
     @Override
@@ -71,8 +76,11 @@ final class TestNode implements SqlEnvironment {
 
     @Override
     public void pause(long duration) {
-        nanos += duration;
-        if (nanos >= stopAtNanos) {
+        if (Thread.currentThread().getName().equals(KEEP_ALIVE)) {
+            REAL.pause(duration);
+            return;
+        }
+        if (nanos.addAndGet(duration) >= stopAtNanos) {
             Thread.currentThread().interrupt();
         }
     }
@@ -88,6 +96,9 @@ final class TestNode implements SqlEnvironment {
 
     @Override
     public Thread background(String name, Runnable task) {
+        if (name.equals(KEEP_ALIVE)) {
+            return REAL.background(name, task);
+        }
         backgroundTask = task;
         return Thread.ofVirtual().unstarted(() -> {});
     }
