@@ -10,6 +10,7 @@ import static io.headgate.store.LockCall.Policy.NO_WAIT;
 import static io.headgate.store.LockCall.Policy.PROBE;
 import static io.headgate.store.LockCall.Policy.WAIT;
 import static io.headgate.store.LockCall.Policy.WAIT_WITH_PRIORITY;
+import static io.headgate.store.LockCall.Policy.WAIT_YIELDING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.property.Generator;
@@ -218,6 +219,31 @@ final class LockTableTest {
         assertThat(acquire(3, exclusive("x"))).isEqualTo(new LockReply.Deadlock(0, List.of(3, 1)));
         assertThat(poll(3, WAIT_WITH_PRIORITY, exclusive("x")).resultNow()).isInstanceOf(LockReply.Deadlock.class);
         assertThat(privileged).isNotDone();
+    }
+
+    @Test
+    void aYieldingWaitIsTheVictimEvenIfAnotherClosesTheCycle() {
+        acquire(1, exclusive("x"));
+        acquire(2, exclusive("y"));
+        acquire(3, exclusive("z"));
+        var ordinary = poll(1, WAIT, exclusive("y"));
+        var yielding = poll(2, WAIT_YIELDING, exclusive("z"));
+        var closing = poll(3, WAIT, exclusive("x"));
+        assertThat(yielding).isCompletedWithValue(new LockReply.Deadlock(0, List.of(2, 3, 1)));
+        assertThat(ordinary).isNotDone();
+        send(new LockCall.End(2, 0));
+        assertThat(ordinary).isCompletedWithValue(GRANTED);
+        assertThat(closing).isNotDone();
+    }
+
+    @Test
+    void aYieldingWaitKeepsItsPlaceInTheQueue() {
+        acquire(1, shared("x"));
+        var yielding = poll(2, WAIT_YIELDING, exclusive("x"));
+        var later = poll(3, WAIT, shared("x"));
+        send(new LockCall.End(1, 0));
+        assertThat(yielding).isCompletedWithValue(GRANTED);
+        assertThat(later).isNotDone();
     }
 
     @Test
