@@ -1,6 +1,7 @@
 package io.headgate.pgwire;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.headgate.sql.session.SqlEngine;
 import io.headgate.store.EphemeralMember;
@@ -18,6 +19,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The ways in which a session that holds or awaits a lock ends. */
 @Tag("slow")
@@ -35,6 +39,9 @@ final class SessionEndTest {
         server = ScratchDatabase.serve(engine);
         holder = connect();
         waiter = connect();
+        holder.execute("create table log (name text primary key); create table t (id int primary key, v int);"
+                + " insert into t values (1, 0)");
+        waiter.execute("set default_transaction_isolation = 'read committed'");
     }
 
     @AfterEach
@@ -52,12 +59,17 @@ final class SessionEndTest {
                 .createStatement();
     }
 
+    static List<String> locks() {
+        return List.of(LOCK, "update t set v = v + 1", "insert into t values (2, 0)", "lock table t");
+    }
+
     /** Returns once the waiter is blocked. The result is its SQLSTATE, or {@code granted}. */
-    private FutureTask<String> block() throws SQLException {
-        holder.execute("begin; " + LOCK);
+    private FutureTask<String> block(String lock) throws SQLException {
+        holder.execute("begin; " + lock);
+        waiter.execute("begin; insert into log values ('waiter')");
         var outcome = new FutureTask<>(() -> {
             try {
-                waiter.execute(LOCK);
+                waiter.execute(lock);
                 return "granted";
             } catch (SQLException e) {
                 return e.getSQLState();
@@ -71,30 +83,76 @@ final class SessionEndTest {
         return outcome;
     }
 
-    @Test
-    void aCancelRequestReachesAWaitingStatement() throws Exception {
-        FutureTask<String> outcome = block();
+    /** Checks that the waiter has left no row, lock or place in a queue. The timeout is less than an owner's expiry. */
+    private void assertWaiterIsGone(String lock) throws SQLException {
+        holder.execute("rollback; set lock_timeout = '5s'");
+        assertThat(holder.executeUpdate("insert into log values ('waiter')")).isOne();
+        holder.execute("begin; " + lock + "; lock table t, log; rollback");
+    }
+
+    @ParameterizedTest
+    @MethodSource("locks")
+    void aCancelRequestReachesAWaitingStatement(String lock) throws Exception {
+        FutureTask<String> outcome = block(lock);
         waiter.cancel();
         assertThat(outcome.get()).isEqualTo("57014");
+        assertWaiterIsGone(lock);
     }
 
-    @Test
-    void aWaitingSessionCanBeTerminated() throws Exception {
-        FutureTask<String> outcome = block();
+    @ParameterizedTest
+    @MethodSource("locks")
+    void aWaitingSessionCanBeTerminated(String lock) throws Exception {
+        FutureTask<String> outcome = block(lock);
         holder.execute("select pg_terminate_backend(pid) from pg_stat_activity where wait_event_type = 'Lock'");
         assertThat(outcome.get()).isEqualTo("57P01");
+        assertWaiterIsGone(lock);
     }
 
-    @Test
-    void theIdleTimeoutReleasesTheLocksOfATransaction() throws Exception {
-        FutureTask<String> outcome = block();
+    @ParameterizedTest
+    @MethodSource("locks")
+    void aTimeoutEndsAWait(String lock) throws SQLException {
+        for (var timeout : List.of(Map.entry("statement_timeout", "57014"), Map.entry("lock_timeout", "55P03"))) {
+            holder.execute("begin; " + lock);
+            waiter.execute("begin; insert into log values ('waiter')");
+            assertThatExceptionOfType(SQLException.class)
+                    .isThrownBy(() -> waiter.execute("set local " + timeout.getKey() + " = 50; " + lock))
+                    .returns(timeout.getValue(), SQLException::getSQLState);
+            assertWaiterIsGone(lock);
+            holder.execute("delete from log");
+            waiter.execute("rollback");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("locks")
+    void aWaiterWhoseConnectionIsClosedLeavesNothing(String lock) throws Exception {
+        FutureTask<String> outcome = block(lock);
+        waiter.getConnection().abort(Runnable::run);
+        assertThat(outcome.get()).isEqualTo("08006");
+        assertWaiterIsGone(lock);
+    }
+
+    @ParameterizedTest
+    @MethodSource("locks")
+    void closingTheHoldersConnectionReleasesItsLocks(String lock) throws Exception {
+        waiter.execute("set lock_timeout = '5s'");
+        FutureTask<String> outcome = block(lock);
+        holder.getConnection().abort(Runnable::run);
+        assertThat(outcome.get()).isEqualTo("granted");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {LOCK, "update t set v = v + 1"})
+    void theIdleTimeoutReleasesTheLocksOfATransaction(String lock) throws Exception {
+        FutureTask<String> outcome = block(lock);
         holder.execute("set idle_in_transaction_session_timeout = 1");
         assertThat(outcome.get()).isEqualTo("granted");
     }
 
-    @Test
-    void closingTheServerWaitsForItsSessions() throws Exception {
-        FutureTask<String> _ = block();
+    @ParameterizedTest
+    @ValueSource(strings = {LOCK, "update t set v = v + 1"})
+    void closingTheServerWaitsForItsSessions(String lock) throws Exception {
+        FutureTask<String> _ = block(lock);
         server.close();
         assertThat(engine.sessions().all()).isEmpty();
     }

@@ -1,17 +1,22 @@
 package io.headgate.server.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.headgate.etcd.EtcdServer;
 import io.headgate.etcd.EtcdServerSettings;
 import io.headgate.etcd.EtcdStore;
 import io.headgate.server.testing.ServedEtcd;
+import io.headgate.sql.activity.SessionActivity;
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlState;
 import io.headgate.sql.session.CopyFromClient;
 import io.headgate.sql.session.SqlEngine;
 import io.headgate.sql.session.SqlResult;
 import io.headgate.sql.session.SqlSession;
 import io.headgate.sql.session.SqlUser;
 import io.headgate.store.EphemeralMember;
+import io.headgate.store.Limits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -20,6 +25,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -73,6 +80,78 @@ final class SqlOnEtcdTest {
                         .isEqualTo((long) rows);
             }
         }
+    }
+
+    @Test
+    @Tag("system-sql")
+    @Tag("exhaustive")
+    void readCommittedWaitsOnOneNodeAndFailsAcrossNodes(@TempDir Path directory) throws Exception {
+        try (ServedEtcd etcd = ServedEtcd.in(directory);
+                EtcdStore store = connect(etcd.endpoint());
+                var node = new SqlEngine(store, List::of);
+                var otherNode = new SqlEngine(store, List::of);
+                SqlSession holder = readCommitted(node);
+                SqlSession neighbour = readCommitted(node);
+                SqlSession remote = readCommitted(otherNode)) {
+            run(holder, "create table t (id int primary key, v int)");
+            run(holder, "create table child (t int references t)");
+            run(holder, "insert into t values (1, 0), (2, 0), (3, 0)");
+            String increment = "update t set v = v + 1 where id = 1 returning v";
+
+            run(holder, "begin");
+            run(holder, increment);
+            var waiting = new FutureTask<@Nullable Object>(() -> run(neighbour, increment));
+            Thread.ofVirtual().start(waiting);
+            while (node.sessions().all().stream().noneMatch(SessionActivity::isWaitingForLock)) {
+                assertThat(waiting).isNotDone();
+                LockSupport.parkNanos(100_000);
+            }
+            run(holder, "commit");
+            assertThat(waiting.get()).isEqualTo(2);
+
+            assertLaterCommitFails(remote, increment, holder, increment);
+            assertThat(run(holder, "select v from t where id = 1")).isEqualTo(3);
+            assertLaterCommitFails(remote, "select id from t for update", holder, "select id from t for update");
+            assertLaterCommitFails(remote, "insert into t values (4, 0)", holder, "insert into t values (4, 1)");
+            assertLaterCommitFails(remote, "insert into child values (2)", holder, "delete from t where id = 2");
+            assertLaterCommitFails(remote, "delete from t where id = 3", holder, "insert into child values (3)");
+
+            run(holder, "begin");
+            run(holder, "insert into child values (1)");
+            run(remote, increment);
+            run(holder, "commit");
+            assertThat(run(remote, "select count(*) from child join t on id = child.t"))
+                    .isEqualTo(2L);
+
+            for (int rows : List.of(200, Limits.MAX_COMMIT_WRITES + 1)) {
+                assertFails(
+                        SqlState.PROGRAM_LIMIT_EXCEEDED,
+                        holder,
+                        "insert into t select 10 + n from generate_series(1, " + rows + ") n");
+            }
+            run(holder, "insert into t select 10 + n, 0 from generate_series(1, 100) n");
+            run(holder, "update t set v = -1 where id > 10");
+            assertThat(run(remote, "select count(*) from t where v = -1")).isEqualTo(100L);
+        }
+    }
+
+    private static SqlSession readCommitted(SqlEngine node) {
+        SqlSession session = node.open(USER);
+        run(session, "set default_transaction_isolation = 'read committed'");
+        return session;
+    }
+
+    private static void assertLaterCommitFails(SqlSession earlier, String earlierSql, SqlSession later, String sql) {
+        run(later, "begin");
+        run(later, sql);
+        run(earlier, earlierSql);
+        assertFails(SqlState.SERIALIZATION_FAILURE, later, "commit");
+    }
+
+    private static void assertFails(SqlState state, SqlSession session, String sql) {
+        assertThatExceptionOfType(SqlException.class)
+                .isThrownBy(() -> run(session, sql))
+                .returns(state, SqlException::state);
     }
 
     private static EtcdStore connect(String endpoint) throws IOException {

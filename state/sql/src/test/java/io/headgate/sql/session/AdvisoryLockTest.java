@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Advisory locks between the sessions of two nodes. */
@@ -44,8 +45,8 @@ class AdvisoryLockTest {
         public void pause(long duration) {
             if (!Thread.currentThread().isVirtual()) {
                 waiting.complete(true);
+                nanos.addAndGet(duration);
             }
-            nanos.addAndGet(duration);
             REAL.pause(duration);
         }
     }
@@ -100,12 +101,52 @@ class AdvisoryLockTest {
     }
 
     @Test
-    void aWaiterThatDependsOnItsOldSnapshotMustRetry() {
+    void aWaiterKeepsItsWritesIfThePreviousHolderChangedNothingThatItUsed() {
         one.run("create table log (id int)");
         other.run("begin");
         other.run("insert into log values (1)");
         waitForMigration();
+        assertThat(other.run("select * from migrations")).containsExactly("1");
+        other.run("commit");
+        assertThat(one.run("select * from log")).containsExactly("1");
+    }
+
+    @Test
+    void aWaiterThatDependsOnItsOldSnapshotMustRetry() {
+        one.run("create table log (id int)");
+        other.run("begin");
+        other.run("select * from log");
+        one.run("insert into log values (1)");
+        waitForMigration();
         assertThat(other.failure("select * from migrations")).isEqualTo(SqlState.SERIALIZATION_FAILURE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false, false", "false, true, false", "true, false, false", "true, true, true"})
+    void atReadCommittedAHolderNeverChecksAStaleBalance(boolean isSnapshot, boolean hasReadIt, boolean fails) {
+        database.engine().configure(SqlOptions.DEFAULT.withReadCommittedSnapshot(isSnapshot));
+        one.run("create table audit (id serial primary key)");
+        one.run("create table ledger as select 100 as amount");
+        TestDatabase.Client first = database.client();
+        TestDatabase.Client second = database.client();
+        for (TestDatabase.Client each : List.of(first, second)) {
+            each.run("begin isolation level read committed");
+            each.run("insert into audit default values");
+            each.run(hasReadIt ? "select from ledger" : "select");
+        }
+        String withdrawal = "insert into ledger select -80 from ledger having sum(amount) >= 80";
+        first.run("select pg_advisory_xact_lock(1)");
+        first.run(withdrawal);
+        first.run("commit");
+
+        second.run("select pg_advisory_xact_lock(1)");
+        if (fails) {
+            assertThat(second.failure(withdrawal)).isEqualTo(SqlState.SERIALIZATION_FAILURE);
+        } else {
+            second.run(withdrawal);
+        }
+        second.run("commit");
+        assertThat(one.run("select sum(amount) from ledger")).containsExactly("20");
     }
 
     private void waitForMigration() {

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Isolation, row locks and savepoints, with several sessions. */
+/** Isolation and savepoints. Sessions that conflict share no lock table, so their commits must detect that. */
 class SessionTransactionsTest {
     private final TestDatabase database = new TestDatabase();
     private final TestDatabase.Client client = database.client();
@@ -42,8 +42,8 @@ class SessionTransactionsTest {
         client.run("insert into p values (1), (2)");
         for (boolean isParentFirst : new boolean[] {true, false}) {
             int id = isParentFirst ? 1 : 2;
-            TestDatabase.Client one = database.client();
-            TestDatabase.Client other = database.client();
+            TestDatabase.Client one = database.clientWithOwnLocks();
+            TestDatabase.Client other = database.clientWithOwnLocks();
             one.run("begin isolation level " + level);
             other.run("begin isolation level " + level);
             one.run("delete from p where id = " + id);
@@ -65,7 +65,7 @@ class SessionTransactionsTest {
     void onlyOneOfTwoTransactionsThatLockARowCommits(String level, String lock, boolean isExclusive) {
         client.run("create table jobs (id int primary key, name text)");
         client.run("insert into jobs values (1, 'a'), (2, 'b')");
-        TestDatabase.Client other = database.client();
+        TestDatabase.Client other = database.clientWithOwnLocks();
         for (TestDatabase.Client each : List.of(client, other)) {
             each.run("begin isolation level " + level);
             assertThat(each.run("select id from jobs order by id limit 1 " + lock))
@@ -105,7 +105,9 @@ class SessionTransactionsTest {
         client.run("begin isolation level read committed");
         assertThat(client.run("select id from jobs " + clauses + " limit 1 for update"))
                 .containsExactly("1");
-        database.client().run("update jobs set name = 'changed' where id = 3");
+        TestDatabase.Client neighbour = database.client();
+        neighbour.run("set lock_timeout = 1");
+        neighbour.run("update jobs set name = 'changed' where id = 3");
         client.run("commit");
     }
 
@@ -116,7 +118,7 @@ class SessionTransactionsTest {
         for (int id = 0; id < 5; id++) {
             client.run("insert into jobs values ($1, $2)", id, "x".repeat(Limits.MAX_REQUEST_BYTES / 3));
         }
-        TestDatabase.Client other = database.client();
+        TestDatabase.Client other = database.clientWithOwnLocks();
         client.run("begin");
         other.run("begin");
         client.run("select id from jobs for update");
@@ -126,19 +128,25 @@ class SessionTransactionsTest {
         assertFails(SqlState.SERIALIZATION_FAILURE, () -> other.run("commit"));
     }
 
-    @Test
-    void rollingBackToASavepointKeepsRowLocks() {
+    @ParameterizedTest
+    @CsvSource({"serializable, 1", "serializable, 2", "read committed, 1", "read committed, 2"})
+    void rollingBackToASavepointKeepsOnlyEarlierRowLocks(String level, int id) {
         client.run("create table jobs (id int primary key)");
-        client.run("insert into jobs values (1)");
-        TestDatabase.Client other = database.client();
-        client.run("begin");
-        client.run("savepoint unlocked");
+        client.run("insert into jobs values (1), (2)");
+        TestDatabase.Client other = database.clientWithOwnLocks();
+        client.run("begin isolation level " + level);
+        client.run("select id from jobs where id = 1 for update");
+        client.run("savepoint s");
         client.run("select id from jobs for update");
-        client.run("rollback to unlocked");
-        other.run("begin");
-        other.run("select id from jobs for update");
+        client.run("rollback to s");
+        other.run("begin isolation level " + level);
+        other.run("select id from jobs where id = $1 for update", id);
         client.run("commit");
-        assertFails(SqlState.SERIALIZATION_FAILURE, () -> other.run("commit"));
+        if (id == 1) {
+            assertFails(SqlState.SERIALIZATION_FAILURE, () -> other.run("commit"));
+        } else {
+            other.run("commit");
+        }
     }
 
     @ParameterizedTest
@@ -150,7 +158,7 @@ class SessionTransactionsTest {
         }
         client.run("begin");
         client.run("insert into log select (select count(*) from first) + (select count(*) from second)");
-        database.client().run("alter table " + changed + " add note text");
+        database.clientWithOwnLocks().run("alter table " + changed + " add note text");
         assertFails(SqlState.SERIALIZATION_FAILURE, () -> client.run("commit"));
     }
 
@@ -161,8 +169,8 @@ class SessionTransactionsTest {
             for (String lock : new String[] {"", " for update"}) {
                 client.run("insert into doctors values ('a', true), ('b', true)"
                         + " on conflict (name) do update set on_call = true");
-                TestDatabase.Client one = database.client();
-                TestDatabase.Client other = database.client();
+                TestDatabase.Client one = database.clientWithOwnLocks();
+                TestDatabase.Client other = database.clientWithOwnLocks();
                 one.run(begin);
                 other.run(begin);
                 one.run("select * from doctors where on_call" + lock);

@@ -11,19 +11,22 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A schema change of which every attempt takes an hour on the engine's clock, and conflicts with another session. */
+/**
+ * A schema change of which every start takes an hour on the engine's clock, and conflicts with a session that ignores
+ * its locks. Each attempt starts twice: again when it has locked the catalog, and then its commit fails.
+ */
 class StatementRetryTest {
-    /** Each attempt sends one notice, because the first column exists. */
+    /** Each start sends one notice, because the first column exists. */
     private static final String CHANGE = "alter table t add column if not exists id int, add column extra int";
 
     private final TestDatabase database = new TestDatabase();
-    private final TestDatabase.Client other = database.client();
+    private final TestDatabase.Client other = database.clientWithOwnLocks();
     private final AtomicLong skippedNanos = new AtomicLong();
     private final SqlEngine engine = new SqlEngine(database.store(), List::of, new SkippingClock(), _ -> true);
     private final TestDatabase.Client client = new TestDatabase.Client(engine.open(
             new SqlUser("test", /* mayWrite= */ true, /* mayReadAll= */ true),
             new SessionClient(1, /* address= */ null, _ -> interfere(), () -> {})));
-    private int attempts;
+    private int starts;
 
     private final class SkippingClock extends ForwardingEnvironment {
         @Override
@@ -33,8 +36,8 @@ class StatementRetryTest {
     }
 
     private void interfere() {
-        attempts++;
-        other.run("alter table t add column c" + attempts + " int");
+        starts++;
+        other.run("alter table t add column c" + starts + " int");
         skippedNanos.addAndGet(Duration.ofHours(1).toNanos());
     }
 
@@ -53,14 +56,14 @@ class StatementRetryTest {
     @Test
     void withoutATimeoutAllAttemptsAreMade() {
         assertThat(client.failure(CHANGE)).isEqualTo(SqlState.SERIALIZATION_FAILURE);
-        assertThat(attempts).isEqualTo(SqlLimits.STATEMENT_ATTEMPTS);
+        assertThat(starts).isEqualTo(2 * SqlLimits.STATEMENT_ATTEMPTS);
     }
 
     @Test
     void theTimeoutCoversAllAttemptsTogether() {
-        client.run("set statement_timeout = '150min'");
+        client.run("set statement_timeout = '210min'");
 
         assertThat(client.failure(CHANGE)).isEqualTo(SqlState.QUERY_CANCELED);
-        assertThat(attempts).isEqualTo(3);
+        assertThat(starts).isEqualTo(4);
     }
 }

@@ -3,27 +3,38 @@ package io.headgate.sql.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.headgate.sql.activity.SessionActivity;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.spi.SystemTable;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.MemberStore;
+import io.headgate.store.Store;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** An engine over a store in memory, and its clients. */
 public final class TestDatabase implements AutoCloseable {
+    private static final SqlUser ADMIN = new SqlUser("admin", /* mayWrite= */ true, /* mayReadAll= */ true);
+
     private final EphemeralMember member = new EphemeralMember();
     private final MemberStore store = new MemberStore(member, Duration.ofSeconds(5));
     private final SqlEngine engine;
+    private final List<SqlEngine> otherNodes = new ArrayList<>();
     private final List<Client> clients = new ArrayList<>();
+    private final Map<Client, SessionActivity> activities = new ConcurrentHashMap<>();
     private long lastSeed;
 
     public TestDatabase(SystemTable... tables) {
@@ -45,13 +56,40 @@ public final class TestDatabase implements AutoCloseable {
 
     /** Opens a session with all permissions, which is closed with the database. */
     public Client client() {
-        return client(engine, new SqlUser("admin", /* mayWrite= */ true, /* mayReadAll= */ true));
+        return client(engine, ADMIN);
     }
 
     public synchronized Client client(SqlEngine node, SqlUser user) {
+        List<SessionActivity> before = node.sessions().all();
         var client = new Client(node.open(user));
         clients.add(client);
+        node.sessions().all().stream()
+                .filter(activity -> !before.contains(activity))
+                .forEach(activity -> activities.put(client, activity));
         return client;
+    }
+
+    /** Opens a session on a new node that uses a view of the store. */
+    synchronized Client clientOn(Store view) {
+        otherNodes.add(new SqlEngine(view, List::of));
+        return client(otherNodes.getLast(), ADMIN);
+    }
+
+    /** Opens a session that waits for no row or table lock of another, so that only commits detect conflicts. */
+    public Client clientWithOwnLocks() {
+        return clientOn(InterceptedStore.withoutLocks(store));
+    }
+
+    /** Starts a statement on another thread, and returns when it has ended or is waiting for a lock. */
+    public CompletableFuture<List<String>> start(Client client, String sql) {
+        SessionActivity activity = Objects.requireNonNull(activities.get(client));
+        var rows = CompletableFuture.supplyAsync(
+                () -> client.run(sql), task -> Thread.ofPlatform().daemon().start(task));
+        while (!rows.isDone() && !activity.isWaitingForLock()) {
+            assertThat(Thread.currentThread().isInterrupted()).isFalse();
+            LockSupport.parkNanos(100_000);
+        }
+        return rows;
     }
 
     /** Runs statements and reads their whole results. */
@@ -101,6 +139,7 @@ public final class TestDatabase implements AutoCloseable {
     @Override
     public synchronized void close() {
         clients.forEach(client -> client.session().close());
+        otherNodes.forEach(SqlEngine::close);
         engine.close();
         store.close();
         member.close();

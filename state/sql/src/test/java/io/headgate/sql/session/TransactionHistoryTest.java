@@ -34,8 +34,15 @@ class TransactionHistoryTest {
     private final CyclicBarrier together = new CyclicBarrier(CLIENTS);
 
     @ParameterizedTest
-    @CsvSource({"serializable, STRICT_SERIALIZABLE", "read committed, STRONG_SNAPSHOT"})
-    void historiesSatisfyTheIsolationLevel(String isolation, Level promise)
+    @CsvSource({
+        "serializable, STRICT_SERIALIZABLE, true, true",
+        "serializable, STRICT_SERIALIZABLE, false, true",
+        "repeatable read, STRONG_SNAPSHOT, true, true",
+        "repeatable read, STRONG_SNAPSHOT, false, true",
+        "read committed, READ_COMMITTED, true, false",
+        "read committed, READ_COMMITTED, false, true"
+    })
+    void historiesSatisfyTheIsolationLevel(String isolation, Level promise, boolean sharesLocks, boolean hasAborts)
             throws InterruptedException, ExecutionException {
         try (var database = new TestDatabase();
                 var threads = Executors.newFixedThreadPool(CLIENTS)) {
@@ -47,21 +54,22 @@ class TransactionHistoryTest {
             var clients = new ArrayList<Callable<List<Transaction>>>();
             for (int process = 1; process <= CLIENTS; process++) {
                 int number = process;
-                TestDatabase.Client client = database.client();
-                clients.add(() -> run(client, number, isolation));
+                TestDatabase.Client client = sharesLocks ? database.client() : database.clientWithOwnLocks();
+                clients.add(() -> run(client, number, isolation, sharesLocks));
             }
             var history = new ArrayList<Transaction>();
             for (Future<List<Transaction>> each : threads.invokeAll(clients)) {
                 history.addAll(each.get());
             }
             history.add(last(first));
-            assertThat(history).anyMatch(transaction -> transaction.outcome() == Transaction.Outcome.ABORTED);
+            assertThat(history.stream().anyMatch(transaction -> transaction.outcome() == Transaction.Outcome.ABORTED))
+                    .isEqualTo(hasAborts);
             var verdict = TransactionHistory.of(history).check(promise);
             assertThat(verdict.holds()).as(verdict.toString()).isTrue();
         }
     }
 
-    private List<Transaction> run(TestDatabase.Client client, int process, String isolation)
+    private List<Transaction> run(TestDatabase.Client client, int process, String isolation, boolean sharesLocks)
             throws InterruptedException, BrokenBarrierException {
         var random = new Random(process);
         var history = new ArrayList<Transaction>();
@@ -74,12 +82,16 @@ class TransactionHistoryTest {
             accesses.add(read(client, random.nextInt(KEYS)));
             int _ = together.await();
             int key = random.nextInt(KEYS);
-            client.run("update lists set v = v || ' ' || $1 where k = $2", String.valueOf(value), key);
             accesses.add(Access.append("k" + key, value));
             try {
+                client.run("update lists set v = v || ' ' || $1 where k = $2", String.valueOf(value), key);
+                if (!sharesLocks) {
+                    int _ = together.await();
+                }
                 client.run("commit");
             } catch (SqlException refused) {
                 assertThat(refused.state()).isEqualTo(SqlState.SERIALIZATION_FAILURE);
+                client.run("rollback");
                 isCommitted = false;
             }
             Access[] all = accesses.toArray(Access[]::new);

@@ -27,7 +27,7 @@ class BulkLoadTest {
     private final TestDatabase database = new TestDatabase();
     private final TestNode node = new TestNode(database);
     private final TestDatabase.Client client = node.client();
-    private final TestDatabase.Client other = node.client();
+    private final TestDatabase.Client other = database.clientWithOwnLocks();
 
     @AfterEach
     void close() {
@@ -74,11 +74,24 @@ class BulkLoadTest {
     }
 
     @Test
-    @Tag("exhaustive")
-    void tableWithRowsKeepsTheLimitUnlessTheTransactionTruncatesIt() {
+    void tableWithRowsKeepsTheLimitUntilAllNodesAreUpgraded() {
         client.run("create table t (id int, v text)");
         client.run("insert into t values (-1)");
-        assertThat(copyFailure("t", 0, ROWS)).isEqualTo(SqlState.PROGRAM_LIMIT_EXCEEDED);
+        String insert = "insert into t select id, '" + PADDING + "' from generate_series(1, " + ROWS + ") id";
+        assertThat(new TestNode(database, () -> false).client().failure(insert))
+                .isEqualTo(SqlState.PROGRAM_LIMIT_EXCEEDED);
+
+        copy("t", 0, ROWS);
+
+        assertThat(other.run("select min(id), count(*) from t")).containsExactly("-1|" + (ROWS + 1));
+        assertKeysAfterMaintenance(ROWS + 1);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void transactionTruncatesATableWithRowsAndLoadsItAgain() {
+        client.run("create table t (id int, v text)");
+        client.run("insert into t values (-1)");
 
         client.run("begin");
         client.run("truncate t");

@@ -112,7 +112,7 @@ class SchemaJobsTest {
         client.run("create table t (id int, v int)");
         client.run("begin isolation level repeatable read");
         client.run(change);
-        node.client().run("insert into t values (1, 5)");
+        database.clientWithOwnLocks().run("insert into t values (1, 5)");
 
         assertThat(client.failure("commit")).isEqualTo(SqlState.SERIALIZATION_FAILURE);
         assertThat(client.run("select id from t where v = 5")).containsExactly("1");
@@ -123,7 +123,8 @@ class SchemaJobsTest {
         "serializable, create index on t (v), false",
         "read committed, create index on t (v), false",
         "read committed, create table c (id int references t), false",
-        "read committed, alter table seen add n int, false",
+        "repeatable read, alter table seen add n int, false",
+        "read committed, alter table seen add n int, true",
         "serializable, with changed as (insert into seen values (1)) select into u, false",
         "serializable, create table u (id int), true",
         "read committed, analyze, true"
@@ -134,8 +135,8 @@ class SchemaJobsTest {
         client.run("create table seen (id int)");
         client.run("begin isolation level " + level);
         client.run("select * from seen");
-        node.client().run(change);
         client.run("insert into t values (1, 'good')");
+        database.clientWithOwnLocks().run(change);
 
         if (commits) {
             client.run("commit");
@@ -143,5 +144,19 @@ class SchemaJobsTest {
             assertThat(client.failure("commit")).isEqualTo(SqlState.SERIALIZATION_FAILURE);
         }
         assertThat(client.run("select from t")).hasSize(commits ? 1 : 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"serializable", "repeatable read", "read committed"})
+    void writerMaintainsAnIndexThatWasCreatedBeforeItsFirstUseOfTheTable(String level) {
+        client.run("create table t (id int primary key, v int)");
+        client.run("create table seen (id int)");
+        client.run("begin isolation level " + level);
+        client.run("select * from seen");
+        node.client().run("create unique index on t (v)");
+        client.run("insert into t values (1, 5)");
+        client.run("commit");
+
+        assertThat(client.failure("insert into t values (2, 5)")).isEqualTo(SqlState.UNIQUE_VIOLATION);
     }
 }

@@ -1,0 +1,150 @@
+package io.headgate.sql.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.sql.error.SqlState;
+import io.headgate.store.LockCall;
+import io.headgate.store.LockReply;
+import io.headgate.store.Store;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Progress beside busy writers, beside readers that may not write, and with a full lock table. */
+final class LockContentionTest {
+    @AutoClose
+    private final TestDatabase database = new TestDatabase();
+
+    private final TestDatabase.Client client = database.client();
+
+    @BeforeEach
+    void createTables() {
+        client.run("create table parent (id int primary key, v int)");
+        client.run("create table child (id serial primary key, parent int references parent)");
+        client.run("insert into parent select id, 0 from generate_series(1, 100) id");
+        client.run("set default_transaction_isolation = 'read committed'");
+    }
+
+    /** Runs a statement whenever it is asked to, unless the previous one is still waiting for a lock. */
+    private final class BusyWriter implements Runnable {
+        private final String statement;
+        private CompletableFuture<List<String>> last = CompletableFuture.completedFuture(List.of());
+        private int count;
+
+        BusyWriter(String statement) {
+            this.statement = statement;
+        }
+
+        @Override
+        public void run() {
+            if (last.isDone()) {
+                last.join();
+                last = database.start(client, statement);
+                count++;
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            insert into child (parent) values (1) | update parent set v = v + 1 where id = 1 | sum(v) from parent
+            delete from parent where id = 2       | insert into child (parent) values (1)    | count(*) from child
+            """)
+    void aForeignKeyCheckCommitsThoughEachOfItsSnapshotsIsOvertaken(String statement, String write, String total) {
+        var writer = new BusyWriter(write);
+        TestDatabase.Client checked = database.clientOn(InterceptedStore.afterEachBegin(database.store(), () -> {
+            // The node's maintenance thread is virtual.
+            if (!Thread.currentThread().isVirtual()) {
+                writer.run();
+            }
+        }));
+        checked.run("begin isolation level read committed");
+        checked.run(statement);
+        checked.run("commit");
+
+        writer.last.join();
+        assertThat(writer.count).isGreaterThan(2);
+        assertThat(client.run("select " + total)).containsExactly(String.valueOf(writer.count));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"read committed", "repeatable read", "serializable"})
+    void aUserWhoMayNotWriteBlocksNothing(String level) {
+        TestDatabase.Client reader =
+                database.client(database.engine(), new SqlUser("eve", /* mayWrite= */ false, /* mayReadAll= */ true));
+        reader.run("begin isolation level " + level);
+        reader.run("select from parent");
+        reader.run("declare kept cursor for select from parent");
+        reader.run("savepoint s");
+        for (String statement : List.of(
+                "select from parent for update",
+                "select from parent for key share",
+                "select from (select from parent for share) locked",
+                "declare locking cursor for select from parent for update",
+                "copy (select from parent for update) to stdout",
+                "explain analyze select from parent for update",
+                "lock table parent",
+                "update parent set v = 1",
+                "truncate child",
+                "create index on parent (v)")) {
+            assertThat(reader.failure(statement)).as(statement).isEqualTo(SqlState.INSUFFICIENT_PRIVILEGE);
+            reader.run("rollback to s");
+        }
+        reader.run("explain update parent set v = 1");
+
+        assertThat(database.store().lock(new LockCall.Inspect(10))).isEqualTo(new LockReply.Listing(List.of()));
+        client.run("set lock_timeout = 1");
+        client.run("drop table parent, child");
+    }
+
+    /** Returns a view of the store whose lock table has room for 20 locks. */
+    private Store withSmallLockTable() {
+        Store store = database.store();
+        return InterceptedStore.withLocks(store, call -> {
+            var held = (LockReply.Listing) store.lock(new LockCall.Inspect(100));
+            boolean isFull = call instanceof LockCall.Acquire acquire
+                    && held.entries().size() + acquire.items().size() > 20;
+            return isFull ? new LockReply.Full() : store.lock(call);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            read committed | update parent set v = 1 where id > 1
+            read committed | select from parent where id > 1 for update
+            read committed | insert into parent select generate_series(101, 200)
+            read committed | insert into child (parent) select generate_series(2, 100)
+            serializable   | update parent set v = 1 where id > 1
+            """)
+    void aStatementWhoseRowLocksDoNotFitLocksAllRows(String level, String statement) {
+        TestDatabase.Client large = database.clientOn(withSmallLockTable());
+        String probe = "select id from parent where id = 1 for update nowait";
+        large.run("begin isolation level " + level);
+        large.run(statement);
+
+        assertThat(client.failure(probe)).isEqualTo(SqlState.LOCK_NOT_AVAILABLE);
+        large.run("commit");
+        assertThat(client.run(probe)).containsExactly("1");
+    }
+
+    @Test
+    void withoutRoomForAnyLockWritesFailAndQueriesContinue() {
+        var isFull = new AtomicBoolean(true);
+        Store store = database.store();
+        TestDatabase.Client session = database.clientOn(InterceptedStore.withLocks(
+                store,
+                call -> isFull.get() && call instanceof LockCall.Acquire ? new LockReply.Full() : store.lock(call)));
+
+        assertThat(session.failure("update parent set v = 1 where id = 1")).isEqualTo(SqlState.OUT_OF_MEMORY);
+        assertThat(session.run("select sum(v) from parent")).containsExactly("0");
+        isFull.set(false);
+        session.run("update parent set v = 1 where id = 1");
+        assertThat(session.run("select sum(v) from parent")).containsExactly("1");
+    }
+}
