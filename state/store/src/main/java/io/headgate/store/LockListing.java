@@ -10,18 +10,26 @@ import java.util.stream.Stream;
 
 /** Builds the reply to {@link LockCall.Inspect}. */
 final class LockListing {
+    /** Tables have names up to this size and rows longer ones, so that many row locks do not hide a table's. */
+    private static final int SHORT_NAME_BYTES = 8;
+
     private record Row(LockOwnerState owner, LockQueue queue) {}
 
     private LockListing() {}
 
-    static LockReply of(Collection<LockOwnerState> waiters, Collection<LockOwnerState> owners, int limit, long nowNanos) {
+    static LockReply of(
+            Collection<LockOwnerState> waiters, Collection<LockOwnerState> owners, int limit, long nowNanos) {
         Stream<Row> held =
-                owners.stream().flatMap(owner -> owner.holds.keySet().stream().map(queue -> new Row(owner, queue)));
+                Stream.concat(held(owners).filter(row -> row.queue.resource.size() <= SHORT_NAME_BYTES), held(owners));
         return new LockReply.Listing(Stream.concat(waiters.stream().flatMap(LockListing::waitAndBlockers), held)
                 .distinct()
                 .limit(limit)
                 .map(row -> entry(row.owner, row.queue, nowNanos))
                 .toList());
+    }
+
+    private static Stream<Row> held(Collection<LockOwnerState> owners) {
+        return owners.stream().flatMap(owner -> owner.holds.keySet().stream().map(queue -> new Row(owner, queue)));
     }
 
     private static Stream<Row> waitAndBlockers(LockOwnerState waiter) {

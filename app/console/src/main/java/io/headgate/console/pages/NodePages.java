@@ -47,6 +47,14 @@ final class NodePages {
                 .add("Event loops", Cell.of(status.count("workers")).withNote(status.text("transport")))
                 .add("Store member", Cell.of(status.text("member_name")).withNote(status.text("member_problem")))
                 .add("File", Cell.code(status.text("file")));
+        if (status.has("sql_bind")) {
+            facts.add(
+                            "SQL sessions waiting",
+                            Cell.of(status.count("sql_waiting"))
+                                    .withNote(status.count("sql_lock_waits") + " lock waits in total"))
+                    .add("SQL deadlocks", Cell.of(status.count("sql_deadlocks")))
+                    .add("SQL lost locks", Cell.of(status.count("sql_lost_locks")));
+        }
         rejection(status).ifPresent(view::add);
         List<DataRow> events =
                 Objects.requireNonNullElse(request.optional(request.data().events()), List.of());

@@ -23,6 +23,7 @@ import io.headgate.pki.JdkClientTls;
 import io.headgate.pki.TrustedCas;
 import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.sql.session.SqlEngine;
+import io.headgate.sql.storage.lock.NodeLocks;
 import io.headgate.sql.value.SqlLocale;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
@@ -135,6 +136,7 @@ public final class SqlListener implements NodeComponent {
         }
         Stats figures = now.server.stats();
         Observed loaded = observed;
+        NodeLocks.Counts locks = loaded == null ? new NodeLocks.Counts(0, 0, 0) : loaded.engine.lockCounts();
         return new SqlRow(
                 BoundAddresses.shown(now.address),
                 now.config.certificate() != null,
@@ -144,6 +146,11 @@ public final class SqlListener implements NodeComponent {
                 figures.rows(),
                 loaded == null ? 0 : loaded.engine.sessions().runningStatements(),
                 loaded == null ? 0 : loaded.engine.reservedBytes(),
+                loaded == null ? 0 : loaded.engine.sessions().waitingForLocks(),
+                locks.waits(),
+                locks.deadlocks(),
+                locks.losses(),
+                node,
                 now.config.defaultIsolation().word(),
                 now.config.readCommitted().word(),
                 loaded == null

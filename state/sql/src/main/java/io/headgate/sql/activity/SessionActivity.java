@@ -55,12 +55,16 @@ public final class SessionActivity {
             long queryMicros,
             long changeMicros) {}
 
+    /** A wait for an advisory lock, which the store learns of only after a while. */
+    public record AdvisoryWait(long key, boolean isPair, boolean isExclusive, long startMicros) {}
+
     private final Identity identity;
     private final Runnable cancel;
     private final Runnable disconnect;
     private volatile Snapshot snapshot;
     private volatile @Nullable LongOperation operation;
-    private volatile boolean isWaitingForLock;
+    private volatile @Nullable String awaitedLockType;
+    private volatile @Nullable AdvisoryWait advisoryWait;
 
     /** Set by any thread. */
     private volatile boolean isTerminated;
@@ -121,11 +125,24 @@ public final class SessionActivity {
     }
 
     public boolean isWaitingForLock() {
-        return isWaitingForLock;
+        return awaitedLockType() != null;
     }
 
-    public void setWaitingForLock(boolean isWaiting) {
-        isWaitingForLock = isWaiting;
+    /** Returns the {@code locktype} of the lock that the session waits for; null if there is none. */
+    public @Nullable String awaitedLockType() {
+        return advisoryWait != null ? "advisory" : awaitedLockType;
+    }
+
+    public void setAwaitedLockType(@Nullable String type) {
+        awaitedLockType = type;
+    }
+
+    public @Nullable AdvisoryWait advisoryWait() {
+        return advisoryWait;
+    }
+
+    public void setAdvisoryWait(@Nullable AdvisoryWait wait) {
+        advisoryWait = wait;
     }
 
     public void cancel() {

@@ -37,6 +37,10 @@ public final class SessionRegistry {
                 .findFirst();
     }
 
+    public long waitingForLocks() {
+        return all().stream().filter(SessionActivity::isWaitingForLock).count();
+    }
+
     public long runningStatements() {
         return all().stream()
                 .filter(session -> session.snapshot().state() == SessionActivity.State.ACTIVE)

@@ -35,10 +35,11 @@ final class ActivityRows {
             if (!now.query().isEmpty()) {
                 row.set("query_start", now.queryMicros());
             }
+            String lockType = session.awaitedLockType();
             if (!isActive) {
                 row.set("wait_event_type", "Client").set("wait_event", "ClientRead");
-            } else if (session.isWaitingForLock()) {
-                row.set("wait_event_type", "Lock").set("wait_event", "advisory");
+            } else if (lockType != null) {
+                row.set("wait_event_type", "Lock").set("wait_event", lockType);
             }
         }
     }

@@ -3,17 +3,16 @@ package io.headgate.sql.session;
 import static io.headgate.sql.type.Types.INT4;
 import static io.headgate.sql.type.Types.INT8;
 
+import io.headgate.sql.activity.SessionActivity.AdvisoryWait;
 import io.headgate.sql.error.SqlNotice;
 import io.headgate.sql.error.SqlState;
-import io.headgate.sql.function.FunctionArguments;
 import io.headgate.sql.function.FunctionBody;
 import io.headgate.sql.function.FunctionTableBuilder;
-import io.headgate.sql.pgcatalog.PgCatalog;
 import io.headgate.sql.session.locks.AdvisoryKey;
 import io.headgate.sql.session.locks.AdvisoryLocks.LockRequest;
-import io.headgate.sql.session.locks.LockClaim;
 import io.headgate.sql.session.locks.LockClaim.Mode;
-import io.headgate.sql.type.RowValue;
+import io.headgate.sql.storage.lock.AdvisoryLockName;
+import io.headgate.sql.storage.lock.TransactionLocks;
 import java.util.List;
 import java.util.function.BiFunction;
 
@@ -35,10 +34,6 @@ final class AdvisoryLockFunctions {
             session.guard().takeTurn();
             return "";
         });
-        table.function("pg_lock_status")
-                .setReturning(arguments -> SessionContext.of(arguments).locks().claims().stream()
-                        .map(claim -> describe(arguments, claim))
-                        .iterator());
     }
 
     private static void define(
@@ -68,20 +63,18 @@ final class AdvisoryLockFunctions {
 
     private static String lock(SessionContext session, LockRequest request, boolean isForTransaction) {
         if (!tryLock(session, request, isForTransaction)) {
-            session.activity().setWaitingForLock(true);
+            AdvisoryLockName name = request.name();
+            session.activity()
+                    .setAdvisoryWait(
+                            new AdvisoryWait(name.value(), name.isPair(), name.isExclusive(), session.clockMicros()));
             try {
-                session.transactions()
-                        .storage()
-                        .locks()
-                        .whileAwaiting(
-                                request.name(),
-                                awaitHolder -> session.locks()
-                                        .await(request, isForTransaction, session.lockTimeoutMillis(), () -> {
-                                            awaitHolder.run();
-                                            session.setWaitingForLock(true);
-                                        }));
+                TransactionLocks others = session.transactions().storage().locks();
+                long timeoutMillis = session.lockTimeoutMillis();
+                others.whileAwaiting(
+                        name,
+                        awaitHolder -> session.locks().await(request, isForTransaction, timeoutMillis, awaitHolder));
             } finally {
-                session.activity().setWaitingForLock(false);
+                session.activity().setAdvisoryWait(null);
             }
             session.transactions().recordLockAcquired(/* hasWaited= */ true);
         }
@@ -96,29 +89,7 @@ final class AdvisoryLockFunctions {
         return wasHeld;
     }
 
-    private static String name(Mode mode) {
+    static String name(Mode mode) {
         return mode == Mode.SHARED ? "ShareLock" : "ExclusiveLock";
-    }
-
-    private static RowValue describe(FunctionArguments arguments, LockClaim claim) {
-        boolean isGranted = claim.held() != Mode.NONE;
-        return SessionFunctions.row(
-                arguments,
-                "advisory",
-                (long) PgCatalog.DATABASE_OID,
-                /* relation */ null,
-                /* page */ null,
-                /* tuple */ null,
-                /* virtualxid */ null,
-                /* transactionid */ null,
-                claim.key().value() >>> Integer.SIZE,
-                claim.key().value() & 0xffff_ffffL,
-                (short) (claim.key().isPair() ? 2 : 1),
-                claim.processId() + "/0",
-                claim.processId(),
-                name(isGranted ? claim.held() : claim.awaited()),
-                isGranted,
-                /* fastpath */ false,
-                /* waitstart */ null);
     }
 }

@@ -29,6 +29,7 @@ public final class BuiltInFunctions {
         SettingFunctions.register(table);
         BackendFunctions.register(table);
         AdvisoryLockFunctions.register(table);
+        LockStatusFunctions.register(table);
         return table.build();
     }
 }

@@ -20,6 +20,7 @@ import io.headgate.sql.storage.SessionTransaction;
 import io.headgate.sql.storage.StoredExpressions;
 import io.headgate.sql.storage.lock.AdvisoryLockName;
 import io.headgate.sql.storage.lock.LockSession;
+import io.headgate.sql.storage.lock.LockType;
 import io.headgate.sql.storage.lock.TransactionLocks;
 import io.headgate.sql.storage.transaction.SessionHooks;
 import io.headgate.sql.value.ObjectNames;
@@ -201,8 +202,8 @@ final class SessionContext implements QueryContext, ActivityContext, SessionHook
     }
 
     @Override
-    public void setWaitingForLock(boolean isWaiting) {
-        activity.setWaitingForLock(isWaiting);
+    public void setAwaitedLock(@Nullable LockType type) {
+        activity.setAwaitedLockType(type == null ? null : type.label());
     }
 
     @Override

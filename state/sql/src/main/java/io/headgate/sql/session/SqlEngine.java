@@ -7,6 +7,7 @@ import io.headgate.sql.session.resources.QueryMemoryPool;
 import io.headgate.sql.spi.SqlEnvironment;
 import io.headgate.sql.spi.SystemTable;
 import io.headgate.sql.storage.SqlStorage;
+import io.headgate.sql.storage.lock.NodeLocks;
 import io.headgate.sql.value.SqlLocale;
 import io.headgate.sql.value.datetime.JavaTime;
 import io.headgate.store.Store;
@@ -79,6 +80,10 @@ public final class SqlEngine implements AutoCloseable {
 
     public SessionRegistry sessions() {
         return resources.sessions();
+    }
+
+    public NodeLocks.Counts lockCounts() {
+        return resources.storage().locks().counts();
     }
 
     /** Returns the heap that statements, cursors and prepared statements have reserved. */

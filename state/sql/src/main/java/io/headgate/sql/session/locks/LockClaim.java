@@ -15,7 +15,7 @@ public record LockClaim(AdvisoryKey key, long owner, int processId, Mode held, M
         SHARED,
         EXCLUSIVE;
 
-        boolean conflictsWith(Mode other) {
+        public boolean conflictsWith(Mode other) {
             return this != NONE && other != NONE && (this == EXCLUSIVE || other == EXCLUSIVE);
         }
     }

@@ -43,9 +43,13 @@ final class LockOwner {
     private boolean isReliedOn;
 
     private boolean isLost;
-    private boolean areAdvisoryLocksShown;
+    private boolean isInCountedWait;
     private long revision;
     private int waitCount;
+    private int lossCount;
+
+    /** The process ids of the deadlock that has ended the current wait, if the table found it. */
+    private List<Integer> cycle = List.of();
 
     LockOwner(NodeLocks node, LockSession session) {
         this.node = node;
@@ -90,16 +94,37 @@ final class LockOwner {
 
     /** Acquires items in order. After an exception the caller must roll back to a mark, which also ends the wait. */
     void acquire(List<LockItem> items, LockCall.Policy policy) {
-        int done = tryAcquire(items);
-        if (done < items.size()) {
-            node.waits.increment();
-            waitCount++;
-            session.setWaitingForLock(true);
-            try {
-                showingAdvisoryLocks(() -> await(items.subList(done, items.size()), policy));
-            } finally {
-                session.setWaitingForLock(false);
+        int lossesBefore;
+        // An owner that is replaced midway has lost the items before that point.
+        do {
+            lossesBefore = lossCount;
+            int done = tryAcquire(items);
+            if (done < items.size()) {
+                List<LockItem> rest = items.subList(done, items.size());
+                waitCount++;
+                if (isInCountedWait) {
+                    await(rest, policy);
+                } else {
+                    runWait(() -> await(rest, policy));
+                }
             }
+        } while (lossCount != lossesBefore);
+    }
+
+    /** Runs a wait for any kind of lock, counts it, and reports if it ends in a deadlock. */
+    void runWait(Runnable wait) {
+        node.countWait();
+        isInCountedWait = true;
+        try {
+            showingAdvisoryLocks(wait);
+        } catch (SqlException e) {
+            if (e.state() == SqlState.DEADLOCK_DETECTED) {
+                node.reportDeadlock(session.processId(), cycle);
+            }
+            throw e;
+        } finally {
+            isInCountedWait = false;
+            cycle = List.of();
         }
     }
 
@@ -109,6 +134,7 @@ final class LockOwner {
         int done = 0;
         try {
             while (done < items.size()) {
+                session.setAwaitedLock(LockResources.type(items.get(done).resource()));
                 session.checkDeadline();
                 long waitedMillis =
                         TimeUnit.NANOSECONDS.toMillis(node.environment().nanoTime() - startNanos);
@@ -123,6 +149,7 @@ final class LockOwner {
                 }
             }
         } finally {
+            session.setAwaitedLock(null);
             if (done < items.size()) {
                 // The table may grant them after the last poll.
                 chunk(items, done).forEach(this::record);
@@ -135,7 +162,17 @@ final class LockOwner {
      * the queue, until {@link #withdraw} or {@link #end}.
      */
     boolean acquireIfSoon(LockItem item, int waitMillis) {
-        return send(List.of(item), LockCall.Policy.WAIT_YIELDING, waitMillis) == 1;
+        session.setAwaitedLock(LockResources.type(item.resource()));
+        try {
+            boolean isGranted = send(List.of(item), LockCall.Policy.WAIT_YIELDING, waitMillis) == 1;
+            if (!isGranted) {
+                // The table may still grant it, so a release to an earlier mark must name it.
+                acquired.add(lacking(item));
+            }
+            return isGranted;
+        } finally {
+            session.setAwaitedLock(null);
+        }
     }
 
     void withdraw(LockItem item) {
@@ -150,25 +187,22 @@ final class LockOwner {
             revision = Math.max(revision, granted);
         } else {
             int mark = mark();
-            acquire(items, LockCall.Policy.WAIT);
-            releaseTo(mark, 0);
+            try {
+                acquire(items, LockCall.Policy.WAIT);
+            } finally {
+                releaseTo(mark, 0);
+            }
         }
     }
 
     /** Runs a wait during which the table knows the session's advisory locks. */
-    void showingAdvisoryLocks(Runnable wait) {
-        List<AdvisoryLockName> advisory = areAdvisoryLocksShown ? List.of() : session.advisoryLocks();
-        if (advisory.isEmpty()) {
-            wait.run();
-            return;
-        }
-        List<LockItem> items = advisory.stream().map(AdvisoryLockName::held).toList();
-        areAdvisoryLocksShown = true;
+    private void showingAdvisoryLocks(Runnable wait) {
+        List<LockItem> items =
+                session.advisoryLocks().stream().map(AdvisoryLockName::held).toList();
         try {
             await(items, LockCall.Policy.WAIT);
             wait.run();
         } finally {
-            areAdvisoryLocksShown = false;
             release(items, 0);
         }
     }
@@ -200,7 +234,7 @@ final class LockOwner {
                 if (policy == LockCall.Policy.WAIT_YIELDING) {
                     yield count;
                 }
-                node.deadlocks.increment();
+                cycle = processIds;
                 throw deadlock(processIds);
             }
             case LockReply.Full _ -> {
@@ -311,8 +345,9 @@ final class LockOwner {
     private void lose() {
         if (isReliedOn) {
             isLost = true;
-            node.losses.increment();
+            node.reportLoss(session.processId());
         }
+        lossCount++;
         node.unregister(id);
         sequence = 0;
         isLocal = false;
@@ -333,8 +368,8 @@ final class LockOwner {
             // A cleared map would keep the capacity of the largest transaction.
             held = new HashMap<>();
             acquired = new ArrayList<>();
-            pinned.clear();
         }
+        pinned.clear();
         isReliedOn = false;
         isLost = false;
         revision = 0;

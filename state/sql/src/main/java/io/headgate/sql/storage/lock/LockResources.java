@@ -60,6 +60,31 @@ final class LockResources {
                 .array());
     }
 
+    static byte kind(Bytes resource) {
+        return resource.toArray()[0];
+    }
+
+    static LockType type(Bytes resource) {
+        return switch (kind(resource)) {
+            case TABLE -> LockType.RELATION;
+            case ROWS, ROW -> LockType.TUPLE;
+            case ADVISORY -> LockType.ADVISORY;
+            default -> LockType.OBJECT;
+        };
+    }
+
+    /** Returns the table of a lock on a table or its rows. */
+    static int oid(Bytes resource) {
+        return ByteBuffer.wrap(resource.toArray()).getInt(1);
+    }
+
+    static long hash(Bytes resource, long salt) {
+        ByteBuffer salted = ByteBuffer.allocate(Long.BYTES + resource.size());
+        return ByteBuffer.wrap(
+                        digest(salted.putLong(salt).put(resource.toArray()).array()))
+                .getLong();
+    }
+
     private static byte[] digest(byte[] bytes) {
         try {
             return MessageDigest.getInstance("SHA-256").digest(bytes);

@@ -2,6 +2,7 @@ package io.headgate.sql.storage.lock;
 
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The calls from a transaction's locks back to the session on whose thread they are taken. */
 public interface LockSession {
@@ -17,8 +18,8 @@ public interface LockSession {
     /** Runs work that waits for the store, during which other statements may have the processor. */
     <T> T whileWaiting(Supplier<T> work);
 
-    /** Publishes whether the session waits for a lock. */
-    void setWaitingForLock(boolean isWaiting);
+    /** Publishes the kind of lock that the session waits for, or with null that the wait has ended. */
+    void setAwaitedLock(@Nullable LockType type);
 
     List<AdvisoryLockName> advisoryLocks();
 }

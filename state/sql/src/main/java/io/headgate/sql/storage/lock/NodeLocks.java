@@ -1,12 +1,14 @@
 package io.headgate.sql.storage.lock;
 
 import io.headgate.sql.spi.SqlEnvironment;
+import io.headgate.sql.storage.transaction.StoreErrors;
 import io.headgate.store.LockCall;
 import io.headgate.store.LockReply;
 import io.headgate.store.LockService;
 import io.headgate.store.RefusedException;
 import io.headgate.store.Store;
 import io.headgate.store.Unavailable;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -22,9 +24,11 @@ import org.jspecify.annotations.Nullable;
 public final class NodeLocks implements AutoCloseable {
     private static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    final LongAdder waits = new LongAdder();
-    final LongAdder deadlocks = new LongAdder();
-    final LongAdder losses = new LongAdder();
+    private static final long REPORT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final LongAdder waits = new LongAdder();
+    private final Incidents deadlocks = new Incidents();
+    private final Incidents losses = new Incidents();
 
     private final @Nullable Store store;
     private final SqlEnvironment environment;
@@ -38,8 +42,35 @@ public final class NodeLocks implements AutoCloseable {
 
     private volatile boolean isClosed;
 
+    /** Keeps listings from revealing the keys of rows. Guarded by this; null until the first listing. */
+    private @Nullable Long salt;
+
     /** The numbers of waits for a lock, of those that ended in a deadlock, and of transactions that lost locks. */
     public record Counts(long waits, long deadlocks, long losses) {}
+
+    /** Counts failures of one kind, and logs at most one per second. Thread-safe. */
+    private final class Incidents {
+        private long count;
+        private long reportedNanos;
+
+        synchronized long sum() {
+            return count;
+        }
+
+        void add(String event) {
+            if (countAndCheckDue(environment.nanoTime())) {
+                environment.report(event);
+            }
+        }
+
+        private synchronized boolean countAndCheckDue(long nowNanos) {
+            boolean isDue = count++ == 0 || nowNanos - reportedNanos >= REPORT_INTERVAL_NANOS;
+            if (isDue) {
+                reportedNanos = nowNanos;
+            }
+            return isDue;
+        }
+    }
 
     public NodeLocks(@Nullable Store store, SqlEnvironment environment) {
         this.store = store;
@@ -49,6 +80,40 @@ public final class NodeLocks implements AutoCloseable {
 
     public Counts counts() {
         return new Counts(waits.sum(), deadlocks.sum(), losses.sum());
+    }
+
+    /** Lists the locks in the store's table and in the node's own, except advisory locks. This calls the store. */
+    public List<ListedLock> list() {
+        var inspect = new LockCall.Inspect(LockCall.MAX_ENTRIES);
+        var locks = new ArrayList<ListedLock>();
+        for (boolean isLocal : List.of(false, true)) {
+            if (StoreErrors.translating(() -> call(inspect, isLocal)) instanceof LockReply.Listing(var entries)) {
+                locks.addAll(ListedLock.of(entries, salt()));
+            }
+        }
+        return locks;
+    }
+
+    private synchronized long salt() {
+        if (salt == null) {
+            salt = environment.secureRandom().nextLong();
+        }
+        return salt;
+    }
+
+    void countWait() {
+        waits.increment();
+    }
+
+    /** @param cycle the process ids, starting with the failed one; empty if they are unknown */
+    void reportDeadlock(int processId, List<Integer> cycle) {
+        deadlocks.add("deadlock: the statement of pid " + processId + " failed with 40P01"
+                + (cycle.isEmpty() ? "" : "; the pids " + cycle + " waited for each other"));
+    }
+
+    void reportLoss(int processId) {
+        losses.add("the transaction of pid " + processId + " lost its locks, because the store's leader changed or was"
+                + " unreachable; it may fail with 40001");
     }
 
     SqlEnvironment environment() {
@@ -106,6 +171,11 @@ public final class NodeLocks implements AutoCloseable {
             }
         } catch (Unavailable | RefusedException _) {
             // An owner outlives several rounds, and its session learns of a loss at its next call.
+        } catch (RuntimeException e) {
+            // If the thread ended here, no later transaction of this node could hold a lock for long.
+            if (!isClosed) {
+                environment.report("cannot renew the locks of transactions: " + e);
+            }
         }
     }
 

@@ -2,6 +2,8 @@ package io.headgate.sql.storage.lock;
 
 import io.headgate.store.Bytes;
 import io.headgate.store.LockItem;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * The modes of row locks: PostgreSQL's four, and the last two of them for a row that is also changed. Each has the bits
@@ -60,6 +62,31 @@ public enum RowLockMode {
                 (modes & STRENGTH) << ALL_ROWS_SHIFT,
                 excluded << ALL_ROWS_SHIFT | excluded,
                 /* isFair= */ true);
+    }
+
+    /** Returns the mode that PostgreSQL lists for a tuple lock of this strength. */
+    static TableLockMode shownOnRow(int bits) {
+        return switch (Integer.bitCount(bits & STRENGTH)) {
+            case 0 -> TableLockMode.SHARE;
+            case 1 -> TableLockMode.ACCESS_SHARE;
+            case 2 -> TableLockMode.ROW_SHARE;
+            case 3 -> TableLockMode.EXCLUSIVE;
+            default -> TableLockMode.ACCESS_EXCLUSIVE;
+        };
+    }
+
+    /** Returns the table modes that correspond to an intention, and to a lock on all rows. */
+    static List<TableLockMode> shownOnRows(int bits, boolean includesIntention) {
+        var shown = new ArrayList<TableLockMode>();
+        int some = bits & STRENGTH;
+        int all = bits >>> ALL_ROWS_SHIFT;
+        if (some != 0 && includesIntention) {
+            shown.add(some > SHARE.modes ? TableLockMode.ROW_EXCLUSIVE : TableLockMode.ROW_SHARE);
+        }
+        if (all != 0) {
+            shown.add(all > SHARE.modes ? TableLockMode.EXCLUSIVE : TableLockMode.SHARE);
+        }
+        return shown;
     }
 
     static LockItem awaitingWriter(Bytes resource) {

@@ -189,7 +189,7 @@ public final class TransactionLocks {
      */
     public void whileAwaiting(AdvisoryLockName lock, Consumer<Runnable> wait) {
         try {
-            owner.showingAdvisoryLocks(() -> wait.accept(() -> {
+            owner.runWait(() -> wait.accept(() -> {
                 // A session without locks cannot be part of a cycle.
                 if (!owner.isEmpty()) {
                     owner.awaitFree(List.of(lock.awaited()));
