@@ -66,15 +66,16 @@ LockAndRead(t, row) ==
                         [r \in Locked(t) \cup {row} |-> IF r = row THEN store[revision][r] ELSE @[r]]]
     /\ UNCHANGED <<store, released, phase, dead, faults>>
 
-\* The locks can still be lost right after this step.
-Confirm(t) ==
-    /\ Runs(t, "running") /\ Locked(t) # {}
-    /\ Enter(t, IF t \in owners THEN "confirmed" ELSE "failed")
+\* A request for a further lock finds that the owner is gone.
+NoticeLoss(t) ==
+    /\ Runs(t, "running") /\ Locked(t) # {} /\ t \notin owners
+    /\ Enter(t, "failed")
     /\ UNCHANGED <<store, table, read, at, dead, faults>>
 
+\* A commit does not ask whether its locks still exist.
 \* The rows were read at different revisions, but a commit of the store has only one.
 Verify(t) ==
-    /\ Runs(t, "confirmed")
+    /\ Runs(t, "running") /\ Locked(t) # {}
     /\ \E revision \in at[t]..Len(store) :
         /\ at' = [at EXCEPT ![t] = revision]
         /\ Enter(t, IF Guard("versions-are-verified", \A r \in Locked(t) : store[revision][r] = read[t][r])
@@ -109,7 +110,7 @@ ChangeLeader == Fault /\ Remove(owners) /\ released' = 1 /\ UNCHANGED dead
 
 Work == \E t \in Transactions :
     \/ \E row \in Rows : LockAndRead(t, row)
-    \/ Confirm(t) \/ Verify(t) \/ Apply(t) \/ End(t) \/ Expire(t)
+    \/ NoticeLoss(t) \/ Verify(t) \/ Apply(t) \/ End(t) \/ Expire(t)
 
 Next == Work \/ ChangeLeader \/ \E t \in Transactions : Die(t) \/ MissKeepAlives(t)
 
