@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Logs each {@code COPY} and schema change that keeps running. The text of a statement may hold secrets, so it is left
- * out. Confined to one thread.
+ * Logs each {@code COPY}, schema change and large transaction that keeps running. The text of a statement may hold
+ * secrets, so it is left out. Confined to one thread.
  */
 final class SqlProgressLog implements SupervisedTask.Step {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
@@ -52,6 +52,6 @@ final class SqlProgressLog implements SupervisedTask.Step {
     private static String describe(SessionActivity.Identity session, LongOperation operation, long seconds) {
         return operation.command() + (operation.table() == null ? "" : " on " + operation.table()) + " by "
                 + session.user() + " (pid " + session.processId() + ") is still running after " + seconds + " s"
-                + (operation.isCopy() ? ", " + operation.rows() + " rows so far" : "");
+                + (operation.isCopy() || operation.rows() > 0 ? ", " + operation.rows() + " rows so far" : "");
     }
 }
