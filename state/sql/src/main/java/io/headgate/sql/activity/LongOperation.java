@@ -3,7 +3,7 @@ package io.headgate.sql.activity;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** The progress of a {@code COPY} or a schema change. Written by its session, and read by any thread. */
+/** The progress of a {@code COPY}, a schema change or a large transaction. Written by its session, read by any. */
 public final class LongOperation {
     public static final String COPY_FROM = "COPY FROM";
     public static final String COPY_TO = "COPY TO";
