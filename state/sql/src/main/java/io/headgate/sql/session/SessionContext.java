@@ -1,6 +1,7 @@
 package io.headgate.sql.session;
 
 import io.headgate.sql.activity.ActivityContext;
+import io.headgate.sql.activity.LongOperation;
 import io.headgate.sql.activity.SessionActivity;
 import io.headgate.sql.activity.SessionRegistry;
 import io.headgate.sql.bind.BindContext;
@@ -261,6 +262,31 @@ final class SessionContext implements QueryContext, ActivityContext, SessionHook
     @Override
     public void checkCancelled() {
         guard.check();
+    }
+
+    @Override
+    public void countSpilledRows(int rows) {
+        QueryPlan plan = scope == null ? null : scope.plan;
+        LongOperation running = activity().operation();
+        // COPY and schema changes have an operation of their own.
+        if (plan != null && (running == null || !(running.isCopy() || scope().isSchemaChange))) {
+            addProgress(plan.bound().command().name(), rows);
+        }
+    }
+
+    @Override
+    public void countMergedKeys(int keys) {
+        addProgress("COMMIT", keys);
+    }
+
+    private void addProgress(String command, int rows) {
+        LongOperation running = activity().operation();
+        if (running == null || !running.command().equals(command)) {
+            running = activity().track(new LongOperation(command, /* table= */ null, /* tableOid= */ 0));
+        }
+        for (int i = 0; i < rows; i++) {
+            running.addRow();
+        }
     }
 
     @Override

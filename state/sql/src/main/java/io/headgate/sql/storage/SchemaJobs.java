@@ -26,6 +26,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,11 +53,22 @@ final class SchemaJobs {
     /** The keys of one step. */
     private record Batch(List<KeyValue> keys, boolean isLast) {}
 
-    /** The result of a step, with the last key that it cleared. */
-    private record Progress(boolean isDone, boolean needsSession, Bytes cleared) {
-        static final Progress DONE = new Progress(true, false, Bytes.EMPTY);
-        static final Progress MORE = new Progress(false, false, Bytes.EMPTY);
-        static final Progress NEEDS_SESSION = new Progress(false, true, Bytes.EMPTY);
+    /** The result of a step, with the last key that it cleared and the number of keys that it merged. */
+    private record Progress(boolean isDone, boolean needsSession, Bytes cleared, int merged) {
+        static final Progress DONE = new Progress(true, false, Bytes.EMPTY, 0);
+        static final Progress MORE = new Progress(false, false, Bytes.EMPTY, 0);
+        static final Progress NEEDS_SESSION = new Progress(false, true, Bytes.EMPTY, 0);
+    }
+
+    /** Receives the events of a job on the thread that runs it. */
+    interface StepListener {
+        /** May throw to stop the job. */
+        void beforeStep();
+
+        /** Precedes another attempt of a step, usually because another transaction has changed what it read. */
+        default void beforeRetry() {}
+
+        default void afterStep(int mergedKeys) {}
     }
 
     /** An index that is being built, in the catalog that a step has read. */
@@ -87,8 +99,8 @@ final class SchemaJobs {
     }
 
     /** Copies an overlay into its target, and leaves its removal to {@link StorageMaintenance}. */
-    void merge(Overlay overlay, Runnable beforeStep) {
-        run(StoreKeys.job(overlay.source().number()), null, /* clears= */ false, beforeStep);
+    void merge(Overlay overlay, StepListener listener) {
+        run(StoreKeys.job(overlay.source().number()), null, /* clears= */ false, listener);
     }
 
     /**
@@ -97,23 +109,28 @@ final class SchemaJobs {
      *
      * @throws SqlException if a row cannot be indexed, which only a session is told; the index is dropped anyway
      */
-    boolean finish(Bytes job, @Nullable IndexEntries compiled, Runnable beforeStep) {
+    boolean finish(Bytes job, @Nullable IndexEntries compiled, StepListener listener) {
         // A session does not wait for the removal of an index that another node gave up.
-        return run(job, compiled, /* clears= */ compiled == null, beforeStep);
+        return run(job, compiled, /* clears= */ compiled == null, listener);
     }
 
-    private boolean run(Bytes job, @Nullable IndexEntries compiled, boolean clears, Runnable beforeStep) {
+    private boolean run(Bytes job, @Nullable IndexEntries compiled, boolean clears, StepListener listener) {
         int ceiling = Math.min(STEP, store.maxCommitWrites() / OPERATIONS_PER_ROW);
         int most = ceiling;
         Progress progress = Progress.MORE;
         while (!progress.isDone() && !progress.needsSession()) {
-            beforeStep.run();
+            listener.beforeStep();
             int limit = most;
             Bytes cleared = progress.cleared();
             try {
-                progress = store.run(
-                        IsolationLevel.STRICT,
-                        transaction -> step(transaction, job, compiled, clears ? cleared : null, limit));
+                var isRetry = new AtomicBoolean();
+                progress = store.run(IsolationLevel.STRICT, transaction -> {
+                    if (isRetry.getAndSet(true)) {
+                        listener.beforeRetry();
+                    }
+                    return step(transaction, job, compiled, clears ? cleared : null, limit);
+                });
+                listener.afterStep(progress.merged());
                 most = Math.min(ceiling, most * 2);
             } catch (AbortedException _) {
                 most = Math.min(most, Math.max(SHORTEST_STEP, most / 4));
@@ -153,7 +170,7 @@ final class SchemaJobs {
                     transaction.delete(job);
                     yield Progress.DONE;
                 }
-                yield new Progress(false, false, batch.keys().getLast().key());
+                yield new Progress(false, false, batch.keys().getLast().key(), 0);
             }
         };
     }
@@ -175,11 +192,13 @@ final class SchemaJobs {
                     job, new SchemaJob.Merge(overlay, batch.keys().getLast().key()).encode());
         } else {
             transaction.put(job, new SchemaJob.Clear(overlay.source().isIndex()).encode());
+            // The claim of a dead node would outlast the job, and be taken for that of an abandoned load.
+            transaction.delete(StoreKeys.claim(overlay.source().number()));
             transaction.put(
                     StoreKeys.CATALOG,
                     transaction.get(StoreKeys.CATALOG).orElseThrow().value());
         }
-        return Progress.MORE;
+        return new Progress(false, false, Bytes.EMPTY, batch.keys().size());
     }
 
     private static Progress build(
@@ -230,13 +249,16 @@ final class SchemaJobs {
             int wanted = Math.min(READ, most - keys.size());
             List<KeyValue> some =
                     transaction.range(last.isEmpty() ? range : new KeyRange(StoreKeys.after(last), range.to()), wanted);
-            keys.addAll(some);
+            for (KeyValue each : some) {
+                if (bytes >= STEP_BYTES) {
+                    return new Batch(keys, /* isLast= */ false);
+                }
+                keys.add(each);
+                bytes += each.key().size() + each.value().size();
+            }
             if (some.size() < wanted) {
                 return new Batch(keys, /* isLast= */ true);
             }
-            bytes += some.stream()
-                    .mapToLong(each -> (long) each.key().size() + each.value().size())
-                    .sum();
             last = some.getLast().key();
         }
         return new Batch(keys, /* isLast= */ false);

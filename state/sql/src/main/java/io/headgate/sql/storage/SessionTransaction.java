@@ -1,6 +1,5 @@
 package io.headgate.sql.storage;
 
-import io.headgate.sql.catalog.IndexDefinition;
 import io.headgate.sql.catalog.RelationIndex;
 import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.catalog.StoredCatalog;
@@ -41,7 +40,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SessionTransaction implements AutoCloseable {
     private final SqlStorage storage;
-    private final SessionHooks hooks;
     private final TransactionKeys keys;
     private final SessionCatalog catalog;
     private final SessionSequences sequences;
@@ -50,6 +48,7 @@ public final class SessionTransaction implements AutoCloseable {
     private final TransactionLocks locks;
     private final TableLocker tables;
     private final RowLocker rows;
+    private final SessionJobs jobs;
 
     /** The start of the running statement, if it may be started again. */
     private @Nullable Savepoint restartPoint;
@@ -91,7 +90,6 @@ public final class SessionTransaction implements AutoCloseable {
 
     SessionTransaction(SqlStorage storage, SessionHooks hooks, TransactionLocks locks) {
         this.storage = storage;
-        this.hooks = hooks;
         this.locks = locks;
         constraints = new ConstraintQueue(storage.checkSpace());
         catalog = new SessionCatalog(storage);
@@ -99,6 +97,7 @@ public final class SessionTransaction implements AutoCloseable {
         keys = new TransactionKeys(hooks, tables, storage.temporarySpace());
         rows = new RowLocker(this, keys, locks, tables);
         sequences = new SessionSequences(storage, keys, catalog, hooks);
+        jobs = new SessionJobs(storage, hooks, locks);
         rowNumbers = new RowNumbers(storage.environment());
     }
 
@@ -373,12 +372,8 @@ public final class SessionTransaction implements AutoCloseable {
             } finally {
                 forgetTransaction();
             }
-            revision = overlays.isEmpty() ? revision : mergeAll(overlays, revision);
-            if (!builds.isEmpty()) {
-                // The end of a build changes the catalog, which would fail another schema change.
-                locks.keepOnlyCatalog(revision);
-                builds.forEach(this::buildOnline);
-            }
+            revision = jobs.mergeAll(overlays, revision);
+            jobs.buildAll(builds, revision);
         } finally {
             locks.end(revision);
         }
@@ -392,7 +387,8 @@ public final class SessionTransaction implements AutoCloseable {
         forbidRestart();
         constraints.runAll(context);
         rows.acquireRequested();
-        List<Overlay> overlays = keys.completeOverlays();
+        List<Overlay> overlays = keys.completeOverlays(
+                catalog.isStoredChanged() ? sequences.createdValues().size() : 0);
         return overlays.isEmpty()
                 ? overlays
                 : overlays.stream()
@@ -418,57 +414,14 @@ public final class SessionTransaction implements AutoCloseable {
         return revision;
     }
 
-    /** Merges the overlays of a commit while its locks keep writers out, and returns a revision after that. */
-    private long mergeAll(List<Overlay> overlays, long committedRevision) {
-        try {
-            overlays.forEach(overlay -> merge(overlay, () -> {}));
-            return StoreErrors.translating(() -> storage.begin(IsolationLevel.STRICT))
-                    .startedAt();
-        } catch (SqlException _) {
-            // The transaction is committed. The maintenance thread, or the table's next writer, completes the merge.
-            return committedRevision;
-        }
-    }
-
     void merge(Overlay overlay, Runnable beforeStep) {
-        try {
-            hooks.whileWaiting(() -> StoreErrors.translating(() -> {
-                storage.services().jobs().merge(overlay, beforeStep);
-                return true;
-            }));
-        } finally {
-            storage.services().maintenance().wake();
-        }
+        jobs.merge(overlay, beforeStep);
     }
 
     private Map<Bytes, Bytes> definitionWrites() {
         var writes = new TreeMap<>(sequences.createdValues());
         writes.put(StoreKeys.CATALOG, catalog.encode());
         return writes;
-    }
-
-    private void buildOnline(IndexEntries entries) {
-        SchemaJobs jobs = storage.services().jobs();
-        IndexDefinition index = entries.index();
-        Bytes job = StoreKeys.job(index.storageId());
-        boolean isReady = StoreErrors.translating(() -> {
-            try {
-                jobs.finish(job, entries, hooks::checkCancelled);
-            } catch (SqlException failure) {
-                if (jobs.abandon(job)) {
-                    throw failure;
-                }
-            } finally {
-                storage.services().maintenance().wake();
-            }
-            return jobs.isReady(index);
-        });
-        if (!isReady) {
-            throw index.isUnique()
-                    ? ConstraintErrors.notUnique(entries.table(), index)
-                    : new SqlException(
-                            SqlState.UNDEFINED_OBJECT, "index \"" + index.name() + "\" was dropped while it was built");
-        }
     }
 
     public void rollback() {

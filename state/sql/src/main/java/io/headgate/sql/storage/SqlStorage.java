@@ -175,6 +175,10 @@ public final class SqlStorage implements AutoCloseable {
                     services().jobs().overlaysAt(revision),
                     modRevision,
                     revision);
+            if (!found.overlays().isEmpty()) {
+                // The node that merges them may die.
+                services().maintenance().wake();
+            }
         }
         if (revision > known.readAt()) {
             newestCatalog.compareAndSet(known, found);

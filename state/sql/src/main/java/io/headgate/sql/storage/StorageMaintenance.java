@@ -11,9 +11,13 @@ import io.headgate.store.KeyValue;
 import io.headgate.store.RefusedException;
 import io.headgate.store.Store;
 import io.headgate.store.Unavailable;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The background thread that runs schema jobs and maintains claims. It exists only while there are any. */
@@ -82,14 +86,25 @@ final class StorageMaintenance {
     /** Runs the jobs on which no other thread or node seems to work, and returns whether any remain. */
     private boolean runJobs() {
         var remaining = new HashMap<KeyValue, Integer>();
-        for (KeyValue job : jobs.all()) {
-            int stalled = stalls.getOrDefault(job, 0);
+        List<KeyValue> all = jobs.all();
+        // A session merges its overlays one after the other, so a job that only awaits its turn has not stalled.
+        boolean isMerging = !merges(all).equals(merges(stalls.keySet()));
+        for (KeyValue job : all) {
+            int stalled = isMerging && isMerge(job) ? 0 : stalls.getOrDefault(job, 0);
             if (!tryToFinish(job, stalled)) {
                 remaining.put(job, stalled + 1);
             }
         }
         stalls = remaining;
         return !remaining.isEmpty();
+    }
+
+    private static Set<KeyValue> merges(Collection<KeyValue> all) {
+        return all.stream().filter(StorageMaintenance::isMerge).collect(Collectors.toSet());
+    }
+
+    private static boolean isMerge(KeyValue job) {
+        return SchemaJob.overlayOf(job.value()) != null;
     }
 
     private boolean tryToFinish(KeyValue job, int stalled) {
@@ -136,11 +151,11 @@ final class StorageMaintenance {
     }
 
     /** Keeps this node's claims alive between the steps of a long job. */
-    private final class ClaimRenewal implements Runnable {
+    private final class ClaimRenewal implements SchemaJobs.StepListener {
         private long lastNanos = environment.nanoTime();
 
         @Override
-        public void run() {
+        public void beforeStep() {
             if (environment.nanoTime() - lastNanos >= PAUSE_NANOS) {
                 lastNanos = environment.nanoTime();
                 if (claims.maintain()) {

@@ -219,7 +219,8 @@ public final class TableLocker implements TableDirectory {
                                     .equals(SessionCatalog.referencingKeys(after, table)))
                     && locks.lockTables(
                             List.of(new OnTable(table.oid(), isSame ? TableLockMode.SHARE_ROW_EXCLUSIVE : mode)))) {
-                afterGrant(table, RowLockMode.SHARE);
+                // A later statement could not change the rows that the table's last writers have committed.
+                catchUpWith(table, RowLockMode.SHARE);
             }
         }
     }
@@ -330,7 +331,7 @@ public final class TableLocker implements TableDirectory {
         if (table == null || !hooks.whileWaiting(() -> StoreErrors.translating(this::maySpill))) {
             return false;
         }
-        if (!table.indexes().stream().allMatch(IndexDefinition::isReady)) {
+        if (!awaitIndexes(table)) {
             // The job that builds the index reads the table without its overlay.
             throw new SqlException(
                             SqlState.SERIALIZATION_FAILURE,
@@ -343,6 +344,20 @@ public final class TableLocker implements TableDirectory {
             keys().committed().dependOnPermanently(StorageId.of(table).range());
         }
         return true;
+    }
+
+    /** Waits for the session that builds an index of a table, and returns whether all its indexes are ready then. */
+    private boolean awaitIndexes(TableDefinition table) {
+        if (table.indexes().stream().allMatch(IndexDefinition::isReady)) {
+            return true;
+        }
+        int mark = locks.mark();
+        locks.lockCatalog();
+        locks.releaseTo(mark);
+        StoredCatalog newest =
+                StoreErrors.translating(() -> storage.catalog(newestRevision())).catalog();
+        return newest.relation(table.oid()).orElse(null) instanceof TableDefinition built
+                && built.indexes().stream().allMatch(IndexDefinition::isReady);
     }
 
     @Override

@@ -67,9 +67,9 @@ final class PendingWrites {
 
     /** Forgets the writes in a range, whose versions are kept elsewhere now. */
     void evict(KeyRange range) {
-        for (Bytes key : List.copyOf(within(range).keySet())) {
-            set(key, null);
-        }
+        NavigableMap<Bytes, Version> evicted = within(range);
+        evicted.forEach((key, version) -> bytes -= size(key, version.value()));
+        evicted.clear();
         undo.removeIf(each -> range.contains(each.key()));
         undoBytes = undo.stream().mapToLong(Undo::size).sum();
     }

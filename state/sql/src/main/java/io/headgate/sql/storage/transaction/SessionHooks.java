@@ -12,4 +12,10 @@ public interface SessionHooks {
 
     /** Runs work that waits for the store's commits, during which other statements may have the processor. */
     <T> T whileWaiting(Supplier<T> work);
+
+    /** Reports the progress of a statement whose changed rows have left the heap. */
+    void countSpilledRows(int rows);
+
+    /** Reports the progress of a merge, in rows and index entries. */
+    void countMergedKeys(int keys);
 }

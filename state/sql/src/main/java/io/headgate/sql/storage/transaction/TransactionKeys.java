@@ -14,7 +14,6 @@ import io.headgate.store.KeyValueBatch;
 import io.headgate.store.Limits;
 import io.headgate.store.Store;
 import io.headgate.store.Transaction;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,12 +34,16 @@ public final class TransactionKeys {
     /** Roughly the heap that a buffered key takes beyond its bytes. */
     private static final int ENTRY_HEAP = 160;
 
+    /** The catalog, {@link StoreKeys#LOCK_OF_ALL_ROWS} and {@link StoreKeys#MOVED_ROWS}. */
+    private static final int KEYS_ADDED_BY_COMMIT = 3;
+
     private final SessionHooks hooks;
     private final TemporarySpace.Share temporarySpace;
     private final PendingWrites writes = new PendingWrites();
     private final PendingWrites temporary = new PendingWrites();
     private final LockedRows locked = new LockedRows();
     private final MovedRows moved = new MovedRows();
+    private final SpilledWrites spilled;
     private final TableDirectory tables;
 
     /** The keys that the running statement has scanned, by storage number. */
@@ -52,8 +55,6 @@ public final class TransactionKeys {
     private Supplier<SqlException> absence = StoreErrors::noStore;
 
     private @Nullable StagedStorage staged;
-    private @Nullable SpilledWrites spilled;
-    private int spillCount;
     private int command;
 
     /** The first command that a savepoint or a running statement may not see. */
@@ -68,6 +69,7 @@ public final class TransactionKeys {
         this.hooks = hooks;
         this.tables = tables;
         temporarySpace = space.newShare();
+        spilled = new SpilledWrites(writes, tables, this::staged, hooks);
     }
 
     public void begin(Store store, Transaction transaction, SqlIsolation level) {
@@ -143,7 +145,7 @@ public final class TransactionKeys {
     }
 
     int spillCount() {
-        return spillCount;
+        return spilled.count();
     }
 
     /** Returns the view in which a snapshot finds a key. */
@@ -185,7 +187,7 @@ public final class TransactionKeys {
 
     private List<StoreReader.Layer> layers(StoreView view, Bytes key, int atSnapshot) {
         Overlay committed = view.overlayOf(key);
-        StoreReader.Layer own = spilled == null ? null : spilled.layerOf(key, atSnapshot);
+        StoreReader.Layer own = spilled.layerOf(key, atSnapshot);
         if (committed == null) {
             return own == null ? List.of() : List.of(own);
         }
@@ -227,7 +229,7 @@ public final class TransactionKeys {
         if (visible != null) {
             return new Overlay.Version(visible.command(), visible.value());
         }
-        return spilled == null ? null : spilled.get(key, atSnapshot);
+        return spilled.get(key, atSnapshot);
     }
 
     public boolean isWritten(Bytes key) {
@@ -341,7 +343,7 @@ public final class TransactionKeys {
         }
         checkMayWrite();
         writes.put(key, value, command);
-        if (isFull() && !spill()) {
+        if (!spilled.makeRoom(command, settled)) {
             throw new SqlException(
                             SqlState.PROGRAM_LIMIT_EXCEEDED,
                             "the transaction changes more than one commit can hold: " + Limits.MAX_COMMIT_WRITES
@@ -358,49 +360,17 @@ public final class TransactionKeys {
         }
     }
 
-    private boolean isFull() {
-        return writes.all().size() > Limits.MAX_COMMIT_WRITES || writes.bytes() > Limits.MAX_REQUEST_BYTES;
-    }
-
-    /** Moves the largest parts of the writes out of the heap, and returns whether the rest fits into a commit. */
-    private boolean spill() {
-        var sizes = new HashMap<StorageId, Long>();
-        writes.all().forEach((key, version) -> {
-            StorageId storage = StorageId.ofKey(key);
-            if (storage != null) {
-                sizes.merge(storage, ENTRY_HEAP + PendingWrites.size(key, version.value()), Long::sum);
-            }
-        });
-        List<StorageId> largestFirst = sizes.keySet().stream()
-                .sorted(Comparator.<StorageId, Long>comparing(storage -> sizes.getOrDefault(storage, 0L))
-                        .reversed()
-                        .thenComparingInt(StorageId::number))
-                .toList();
-        for (StorageId storage : largestFirst) {
-            if (isSpilled(storage) || (isHalfFull() && tables.prepareSpill(storage))) {
-                spill(storage);
-            }
-        }
-        return !isFull();
-    }
-
-    private void spill(StorageId storage) {
-        if (spilled == null) {
-            spilled = new SpilledWrites(staged());
-        }
-        spillCount++;
-        spilled.take(storage, writes, command, settled);
-    }
-
     public boolean isSpilled(StorageId storage) {
-        return spilled != null && spilled.contains(storage);
+        return spilled.contains(storage);
     }
 
-    /** Spills the remaining writes to the storage that has an overlay, and returns the overlays for the commit. */
-    public List<Overlay> completeOverlays() {
-        List<Overlay> overlays = spilled == null ? List.of() : List.copyOf(spilled.overlays());
-        overlays.forEach(overlay -> spill(overlay.target()));
-        return overlays;
+    /**
+     * Spills the remaining writes to the storage that has an overlay, and returns the overlays for the commit.
+     *
+     * @param moreKeys the number of keys that the commit will write besides those of rows, entries and overlays
+     */
+    public List<Overlay> completeOverlays(int moreKeys) {
+        return spilled.complete(moreKeys + KEYS_ADDED_BY_COMMIT, command, settled);
     }
 
     private long temporaryHeap() {
@@ -430,7 +400,9 @@ public final class TransactionKeys {
         }
         List<KeyValue> stored = snapshot().reader().read(revision(), range, SqlLimits.MAX_KEYS_DROPPED_AT_ONCE);
         hasRead = true;
-        if (stored.size() == SqlLimits.MAX_KEYS_DROPPED_AT_ONCE || (isHalfFull() && !stored.isEmpty())) {
+        // Deletions in a spilled storage would go to its overlay, which is dropped too.
+        boolean needsJob = !stored.isEmpty() && (isHalfFull() || isSpilled(storage));
+        if (needsJob || stored.size() == SqlLimits.MAX_KEYS_DROPPED_AT_ONCE) {
             put(StoreKeys.job(storage.number()), new SchemaJob.Clear(storage.isIndex()).encode());
         } else {
             dependOn(range);
@@ -476,7 +448,7 @@ public final class TransactionKeys {
         if (snapshot != null) {
             snapshot.locked().undoTo(mark.dependencies());
         }
-        if (spilled != null) {
+        if (!spilled.isEmpty()) {
             spilled.undo(mark.command(), command++);
         }
         if (staged != null) {
@@ -549,7 +521,7 @@ public final class TransactionKeys {
         moved.undoTo(0);
         scanned.clear();
         snapshot = null;
-        spilled = null;
+        spilled.clear();
         command = 0;
         settled = 0;
         hasRead = false;
