@@ -1,5 +1,8 @@
 package io.headgate.server.torture;
 
+import static io.headgate.server.torture.SqlCalls.execute;
+import static io.headgate.server.torture.SqlCalls.retry;
+
 import io.headgate.history.Access;
 import io.headgate.history.Level;
 import io.headgate.history.Transaction;
@@ -9,7 +12,6 @@ import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +26,6 @@ import java.util.random.RandomGenerator;
  */
 final class SqlLists {
     private static final int LISTS = 5;
-    private static final long PAUSE_MILLIS = 100;
 
     private static final List<String> TABLES = List.of(
             "create table if not exists lists (id int primary key)",
@@ -46,38 +47,11 @@ final class SqlLists {
 
     /** Makes the tables, when the nodes answer. */
     void make(Duration limit) throws InterruptedException {
-        Duration _ = insist(nodes.getFirst(), limit, connection -> {
+        Duration _ = retry(nodes.getFirst(), limit, connection -> {
             for (String table : TABLES) {
                 execute(connection, table);
             }
         });
-    }
-
-    @FunctionalInterface
-    private interface Work {
-        void on(Connection connection) throws SQLException;
-    }
-
-    private static void execute(Connection connection, String sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            boolean _ = statement.execute(sql);
-        }
-    }
-
-    /** Tries again and again. Returns how long it took. */
-    private static Duration insist(String node, Duration limit, Work work) throws InterruptedException {
-        long begunNanos = System.nanoTime();
-        while (true) {
-            try (Connection connection = DriverManager.getConnection(node)) {
-                work.on(connection);
-                return Duration.ofNanos(System.nanoTime() - begunNanos);
-            } catch (SQLException failed) {
-                if (System.nanoTime() - begunNanos > limit.toNanos()) {
-                    throw new IllegalStateException(node + " does not do it for " + limit, failed);
-                }
-                Thread.sleep(PAUSE_MILLIS);
-            }
-        }
     }
 
     /** Waits until every node commits again. */
@@ -85,7 +59,7 @@ final class SqlLists {
         Duration slowest = Duration.ZERO;
         for (String node : nodes) {
             Duration its =
-                    insist(node, limit, connection -> execute(connection, "update lists set id = id where id = 0"));
+                    retry(node, limit, connection -> execute(connection, "update lists set id = id where id = 0"));
             slowest = slowest.compareTo(its) < 0 ? its : slowest;
         }
         return slowest;
@@ -103,6 +77,7 @@ final class SqlLists {
                 }
             } catch (SQLException _) {
                 tally.operation("connections refused or closed");
+                SqlCalls.pause();
             }
         }
     }
@@ -129,7 +104,7 @@ final class SqlLists {
             return true;
         } catch (SQLException failed) {
             String state = String.valueOf(failed.getSQLState());
-            boolean isLost = state.startsWith("08") || state.equals("40003");
+            boolean isLost = SqlCalls.isIndefinite(failed);
             if (!isLost) {
                 outcome = Transaction.Outcome.ABORTED;
                 connection.rollback();
@@ -177,7 +152,7 @@ final class SqlLists {
         for (String node : nodes) {
             List<Access> accesses = new ArrayList<>();
             long[] begunNanos = new long[1];
-            Duration _ = insist(node, limit, connection -> {
+            Duration _ = retry(node, limit, connection -> {
                 accesses.clear();
                 begunNanos[0] = System.nanoTime();
                 connection.setAutoCommit(false);

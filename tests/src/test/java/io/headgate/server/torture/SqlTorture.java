@@ -1,16 +1,18 @@
 package io.headgate.server.torture;
 
-import io.headgate.server.Main;
-import io.headgate.server.testing.RunningStore;
-import io.headgate.testkit.Await;
+import static io.headgate.server.torture.SqlCluster.TIMEOUT;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -19,8 +21,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -28,7 +28,8 @@ import picocli.CommandLine.Option;
 
 /**
  * Runs three nodes that are store members and serve SQL, each in its own process, and kills them under client load;
- * {@code state/sql/torture} runs this. {@link SqlLists} checks the clients' history.
+ * {@code state/sql/torture} runs this. {@link SqlLists} checks the history of serializable clients, and
+ * {@link SqlTransfers} the results of clients at READ COMMITTED.
  */
 @Command(
         name = "state/sql/torture",
@@ -37,16 +38,23 @@ import picocli.CommandLine.Option;
         showDefaultValues = true)
 final class SqlTorture implements Callable<Integer> {
     private static final int NODES = 3;
-    private static final int CLIENTS = 4;
+    private static final int CLIENTS_PER_WORKLOAD = 4;
     private static final int LONGEST_MILLIS = 3_000;
 
-    /** Within it a node must answer again that was started again, on a machine that has much else to do. */
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    /** Several times the 10 s after which a dead node's locks expire, to allow for an election and a busy machine. */
+    private static final Duration RELEASE_TIMEOUT = Duration.ofMinutes(1);
 
-    private static final String TOKEN = "torture";
+    private static final String LOCK_ROW = "select id from held for update nowait";
 
-    /** Of {@link #TOKEN}. */
-    private static final String SHA256 = "9270c8c38be2579a7e73a7f2eb3584a363824074311d4f5c26ab8ceb96901d5a";
+    /** The faults, which a run injects in this order again and again. */
+    private enum Kill {
+        LEADER,
+        FOLLOWER,
+        ALL,
+        /** A follower with a session that holds a row lock. It stays down until another node has got that lock. */
+        HOLDER,
+        ANY
+    }
 
     @Option(names = "--seconds", paramLabel = "N", description = "How long nodes are killed.")
     private int seconds = 60;
@@ -64,110 +72,57 @@ final class SqlTorture implements Callable<Integer> {
         RandomGenerator random = RandomGeneratorFactory.getDefault().create(seed);
         var tally = new StoreTally();
         Path folder = Files.createTempDirectory("headgate-sql-torture-");
-        List<StoreMemberProcess> nodes = new ArrayList<>();
+        var cluster = new SqlCluster(folder, NODES, /* others= */ 0, "serializable");
         // For an interrupt from the keyboard, too.
-        var atExit = new Thread(() -> close(nodes, folder), "torture-exit");
+        var atExit = new Thread(() -> close(cluster, folder), "torture-exit");
         Runtime.getRuntime().addShutdownHook(atExit);
-        StoreLoopback ports = StoreLoopback.of(3 * NODES);
-        for (int node = 0; node < NODES; node++) {
-            nodes.add(node(node, ports, folder));
-        }
         boolean isDone = false;
         try {
-            for (StoreMemberProcess node : nodes) {
-                node.start();
-            }
-            // A refused connection fails apply at once, whatever its timeout.
-            Await.until(
-                    PATIENCE,
-                    () -> "the first member listens",
-                    () -> nodes.getFirst().lastWords().contains("serves the store's clients"));
-            configure(folder, ports);
-            var lists = new SqlLists(urls(ports), tally);
-            lists.make(PATIENCE);
-            torture(nodes, lists, random, tally);
-            lists.check(PATIENCE);
+            cluster.start();
+            var lists = new SqlLists(cluster.urls(), tally);
+            var transfers = new SqlTransfers(cluster.urls(), tally);
+            lists.make(TIMEOUT);
+            transfers.createTables(TIMEOUT);
+            List<String> _ = cluster.execute(0, "create table held (id int primary key); insert into held values (1)");
+            torture(cluster, lists, transfers, random, tally);
+            lists.check(TIMEOUT);
+            transfers.check(TIMEOUT);
             isDone = tally.isClean();
         } finally {
             System.out.println(tally);
             tally.violations().forEach(violation -> System.out.println("VIOLATION " + violation));
-            for (StoreMemberProcess node : isDone ? List.<StoreMemberProcess>of() : nodes) {
+            for (StoreMemberProcess node : isDone ? List.<StoreMemberProcess>of() : cluster.nodes()) {
                 System.out.println("----\n" + node.lastWords());
             }
         }
         return isDone ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
     }
 
-    private static List<String> urls(StoreLoopback ports) {
-        return IntStream.range(0, NODES)
-                .mapToObj(node -> "jdbc:postgresql://127.0.0.1:"
-                        + ports.client(NODES + node).getPort() + "/headgate?user=ada&password=" + TOKEN
-                        + "&connectTimeout=5&socketTimeout=60")
-                .toList();
-    }
-
-    private static StoreMemberProcess node(int node, StoreLoopback ports, Path folder) throws IOException {
-        String founders = IntStream.range(0, NODES)
-                .mapToObj(each ->
-                        "n" + each + ": \"http://127.0.0.1:" + ports.peer(each).getPort() + "\"")
-                .collect(Collectors.joining(", ", "{ ", " }"));
-        Path file = Files.writeString(folder.resolve("n" + node + ".yaml"), """
-                node: { name: n%d }
-                member: { client: "http://127.0.0.1:%d", peer: "http://127.0.0.1:%d", cluster: %s }
-                store: {}
-                admin: { bind: "127.0.0.1:%d", tokens: { ada: { role: admin, sha256: "%s" } } }
-                sql: { bind: "127.0.0.1:%d" }
-                listeners: { web: { bind: "127.0.0.1:%d" } }
-                """.formatted(
-                        node,
-                        ports.client(node).getPort(),
-                        ports.peer(node).getPort(),
-                        founders,
-                        ports.peer(NODES + node).getPort(),
-                        SHA256,
-                        ports.client(NODES + node).getPort(),
-                        ports.client(2 * NODES + node).getPort()));
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(StoreCluster.JAVA_OPTIONS);
-        command.addAll(List.of(Main.class.getName(), "run", file.toString(), "--workers", "1"));
-        command.addAll(List.of("--data", folder.resolve("n" + node).toString()));
-        return new StoreMemberProcess("n" + node, command, folder.resolve("n" + node + ".log"));
-    }
-
-    /** Nodes begin to serve when they have something to serve. */
-    private static void configure(Path folder, StoreLoopback ports) throws IOException {
-        Path front = Files.writeString(folder.resolve("front.yaml"), """
-                listeners: { web: { bind: "127.0.0.1:1" } }
-                hosts: { "*": { routes: [{ respond: { body: ok } }] } }
-                """);
-        RunningStore.Run applied = RunningStore.headgate(
-                "apply",
-                front.toString(),
-                "--wait",
-                "0s",
-                "--timeout",
-                PATIENCE.toSeconds() + "s",
-                "--endpoints",
-                "127.0.0.1:" + ports.client(0).getPort());
-        if (applied.exitCode() != 0) {
-            throw new IllegalStateException("the nodes cannot be configured: " + applied);
-        }
-    }
-
-    private void torture(List<StoreMemberProcess> nodes, SqlLists lists, RandomGenerator random, StoreTally tally)
+    private void torture(
+            SqlCluster cluster, SqlLists lists, SqlTransfers transfers, RandomGenerator random, StoreTally tally)
             throws Exception {
         var stop = new CountDownLatch(1);
-        try (ExecutorService clients = Executors.newFixedThreadPool(CLIENTS)) {
+        try (ExecutorService clients = Executors.newFixedThreadPool(2 * CLIENTS_PER_WORKLOAD)) {
             List<Future<?>> running = new ArrayList<>();
-            for (int client = 0; client < CLIENTS; client++) {
-                RandomGenerator its = RandomGeneratorFactory.getDefault().create(random.nextLong());
-                running.add(clients.submit(() -> lists.run(its, stop)));
+            for (int client = 0; client < CLIENTS_PER_WORKLOAD; client++) {
+                RandomGenerator forLists = RandomGeneratorFactory.getDefault().create(random.nextLong());
+                RandomGenerator forTransfers =
+                        RandomGeneratorFactory.getDefault().create(random.nextLong());
+                running.add(clients.submit(() -> lists.run(forLists, stop)));
+                running.add(clients.submit(() -> transfers.run(forTransfers, stop)));
             }
             try {
                 long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-                while (endNanos - System.nanoTime() > 0 && tally.isClean()) {
-                    kill(nodes, lists, random, tally, stop);
+                for (int round = 0; endNanos - System.nanoTime() > 0 && tally.isClean(); round++) {
+                    Kill kill = Kill.values()[round % Kill.values().length];
+                    Thread.sleep(random.nextInt(LONGEST_MILLIS));
+                    List<StoreMemberProcess> killed = kill(cluster, kill, random, tally);
+                    tally.fault("kill of " + kill.name().toLowerCase(Locale.ROOT));
+                    Thread.sleep(random.nextInt(LONGEST_MILLIS));
+                    for (StoreMemberProcess node : killed) {
+                        node.start();
+                    }
+                    tally.recovered(lists.awaitAll(TIMEOUT));
                 }
             } finally {
                 stop.countDown();
@@ -178,30 +133,53 @@ final class SqlTorture implements Callable<Integer> {
         }
     }
 
-    /** One node, or all of them; then everything must go on. */
-    private static void kill(
-            List<StoreMemberProcess> nodes,
-            SqlLists lists,
-            RandomGenerator random,
-            StoreTally tally,
-            CountDownLatch stop)
-            throws Exception {
-        boolean _ = stop.await(random.nextInt(LONGEST_MILLIS), TimeUnit.MILLISECONDS);
-        boolean isAll = random.nextInt(5) == 0;
-        List<StoreMemberProcess> killed = isAll ? nodes : List.of(nodes.get(random.nextInt(nodes.size())));
-        for (StoreMemberProcess node : killed) {
-            node.kill();
+    /** Returns the nodes that it has killed. */
+    private static List<StoreMemberProcess> kill(
+            SqlCluster cluster, Kill kill, RandomGenerator random, StoreTally tally) throws Exception {
+        int leader = cluster.leader();
+        int follower = (leader + random.nextInt(1, NODES)) % NODES;
+        List<StoreMemberProcess> nodes = cluster.nodes();
+        List<StoreMemberProcess> victims = switch (kill) {
+            case LEADER -> List.of(nodes.get(leader));
+            case FOLLOWER, HOLDER -> List.of(nodes.get(follower));
+            case ALL -> nodes;
+            case ANY -> List.of(nodes.get(random.nextInt(NODES)));
+        };
+        if (kill == Kill.HOLDER) {
+            killHolder(cluster, follower, leader, tally);
+        } else {
+            for (StoreMemberProcess node : victims) {
+                node.kill();
+            }
         }
-        tally.fault(isAll ? "kill of all" : "kill");
-        boolean _ = stop.await(random.nextInt(LONGEST_MILLIS), TimeUnit.MILLISECONDS);
-        for (StoreMemberProcess node : killed) {
-            node.start();
-        }
-        tally.recovered(lists.awaitAll(PATIENCE));
+        return victims;
     }
 
-    private static void close(List<StoreMemberProcess> nodes, Path folder) {
-        nodes.forEach(StoreMemberProcess::close);
+    private static void killHolder(SqlCluster cluster, int holder, int survivor, StoreTally tally) throws Exception {
+        try (Connection connection = cluster.connect(holder)) {
+            boolean isHeld = lockRow(cluster, connection, survivor);
+            cluster.nodes().get(holder).kill();
+            Duration _ =
+                    SqlCalls.retry(cluster.url(survivor), RELEASE_TIMEOUT, other -> SqlCalls.execute(other, LOCK_ROW));
+            tally.checked("locks of dead nodes", isHeld ? 1 : 0);
+        }
+    }
+
+    /** Returns whether the lock is seen to exclude another node. An election can prevent that. */
+    private static boolean lockRow(SqlCluster cluster, Connection connection, int other) {
+        try {
+            connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+            connection.setAutoCommit(false);
+            SqlCalls.execute(connection, "select id from held for update");
+            List<String> _ = cluster.execute(other, LOCK_ROW);
+            return false;
+        } catch (SQLException failed) {
+            return "55P03".equals(failed.getSQLState());
+        }
+    }
+
+    private static void close(SqlCluster cluster, Path folder) {
+        cluster.close();
         try (Stream<Path> paths = Files.walk(folder)) {
             for (Path path : (Iterable<Path>) paths.sorted(Comparator.reverseOrder())::iterator) {
                 Files.delete(path);
