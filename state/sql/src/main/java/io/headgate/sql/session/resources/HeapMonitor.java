@@ -14,8 +14,13 @@ final class HeapMonitor {
     /** The occupancy of a memory pool after a collection above which the heap counts as full. */
     private static final double FULL = 0.9;
 
+    /**
+     * The pools of long-lived objects. A survivor space is often full after a collection although the heap has room.
+     * Like the rest of the young generation, it has no usage threshold.
+     */
     private static final List<MemoryPoolMXBean> POOLS = ManagementFactory.getMemoryPoolMXBeans().stream()
             .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isCollectionUsageThresholdSupported())
+            .filter(MemoryPoolMXBean::isUsageThresholdSupported)
             .toList();
 
     /** The bytes in use after the last collection before the statement's first check; -1 before that check. */
