@@ -26,8 +26,11 @@ final class QueryCommand implements ExecutableCommand {
     /** Null if the statement cannot have parameters. */
     private final @Nullable List<@Nullable DataType> declaredTypes;
 
-    /** The result of the first analysis, whose parameters and columns the client knows. */
+    /** The result of the analysis that gives the statement its parameters and columns. */
     private @Nullable BoundStatement described;
+
+    /** Whether the client may know the columns. Until then they follow a schema change that the statement waits for. */
+    private boolean isResultTypeFixed;
 
     /** The catalog of {@link #described}, until the statement is planned. */
     private @Nullable SchemaCatalog describedIn;
@@ -84,6 +87,7 @@ final class QueryCommand implements ExecutableCommand {
 
     @Override
     public void analyze() {
+        isResultTypeFixed = true;
         if (described == null && standalonePlan() == null) {
             describedIn = context.catalog();
             described = bind(describedIn);
@@ -208,7 +212,7 @@ final class QueryCommand implements ExecutableCommand {
     }
 
     private void adopt(QueryPlan next) {
-        if (described == null) {
+        if (described == null || !isResultTypeFixed) {
             described = next.bound();
         } else if (!areSame(described.columns(), next.bound().columns())) {
             throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "cached plan must not change result type")

@@ -2,7 +2,9 @@ package io.headgate.sql.session;
 
 import io.headgate.sql.activity.LongOperation;
 import io.headgate.sql.bind.Binder;
+import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.ddl.DdlExecutor;
+import io.headgate.sql.syntax.tree.QualifiedName;
 import io.headgate.sql.syntax.tree.SchemaStatement;
 import io.headgate.sql.type.DataType;
 import java.util.List;
@@ -65,11 +67,25 @@ final class SchemaCommand implements ExecutableCommand {
         context.activity().track(operation);
         context.allowRestart();
         context.transaction().tables().setSchemaMode(DdlExecutor.lockMode(statement));
+        lockNamedTable();
         String tag = DdlExecutor.execute(statement, context, BuiltInFunctions.TABLE, parameters, values);
         if (statement instanceof SchemaStatement.CreateSchema schema) {
             SchemaContents.create(schema, context);
         }
         context.cursors().checkTablesUnchanged(context.catalog());
         return CommandOutput.done(tag);
+    }
+
+    private void lockNamedTable() {
+        QualifiedName name = switch (statement) {
+            case SchemaStatement.AlterTable alter -> alter.name();
+            case SchemaStatement.CreateIndex index -> index.table();
+            default -> null;
+        };
+        if (name != null
+                && context.catalog().relation(name.schema(), name.name()).orElse(null)
+                        instanceof TableDefinition table) {
+            context.transaction().tables().lockForSchemaChange(table);
+        }
     }
 }

@@ -96,6 +96,7 @@ final class StatementRunner {
                 }
                 transactions.restartCommand(restart);
                 scope.hasCommand = false;
+                guard.checkDeadline();
             } catch (RuntimeException | StackOverflowError | OutOfMemoryError thrown) {
                 result.discard();
                 throw thrown;

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -102,10 +103,18 @@ public final class ForeignKeyChecks {
             requireNoChild(values);
             return;
         }
+        var isRepeated = new AtomicBoolean();
         locker.requestReferenced(parent, id, key.oid(), () -> {
+            if (isRepeated.get()) {
+                return;
+            }
             Bytes now = parentOf(values);
-            if (now == null || !(now.equals(id) || keys.isWritten(now))) {
+            if (now == null) {
                 requireNoChild(values);
+            } else if (!now.equals(id) && !keys.isWritten(now)) {
+                // The referenced values are now in a row with another primary key, which is not locked yet.
+                locker.repeat(() -> checkReferencing(values));
+                isRepeated.set(true);
             }
         });
     }

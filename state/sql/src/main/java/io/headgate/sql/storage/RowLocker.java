@@ -2,9 +2,7 @@ package io.headgate.sql.storage;
 
 import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.error.SqlException;
-import io.headgate.sql.error.SqlLimits;
 import io.headgate.sql.error.SqlState;
-import io.headgate.sql.storage.format.StorageId;
 import io.headgate.sql.storage.lock.RowLockMode;
 import io.headgate.sql.storage.lock.TransactionLocks;
 import io.headgate.sql.storage.lock.TransactionLocks.OnRow;
@@ -19,7 +17,6 @@ import io.headgate.store.KeyRange;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -40,12 +37,6 @@ import org.jspecify.annotations.Nullable;
  * READ COMMITTED} must evaluate again, and those of a locking clause, are {@linkplain #lock locked} a batch at a time.
  */
 public final class RowLocker {
-    /** The rows that a statement changes or scans in a table before it counts as a backfill. */
-    private static final int BACKFILL_ROWS = 1_000;
-
-    /** The time for which a statement that has only scanned many rows holds up the table's writers. */
-    private static final int SCAN_WAIT_MILLIS = 500;
-
     /** The state of a row after an attempt to lock it. */
     public sealed interface Outcome {
         Outcome CURRENT = new Current();
@@ -68,6 +59,19 @@ public final class RowLocker {
     /** @param ifTaken the error if another transaction has inserted this key; null unless it is a new key */
     private record Request(TableDefinition table, @Nullable Supplier<SqlException> ifTaken) {}
 
+    /** The key and value that other transactions have given a row. The value is null if they have deleted it. */
+    private record Change(Bytes key, @Nullable Bytes value) {
+        boolean isAt(Bytes id) {
+            return value != null && key.equals(id);
+        }
+
+        Outcome outcome(TableDefinition table) {
+            return value == null
+                    ? Outcome.DELETED
+                    : new Outcome.Updated(new StoredRow(key, new WholeRows(table).decode(value), false));
+        }
+    }
+
     /** The use of a row by a foreign key. */
     private record Reference(int constraint, Bytes row) {}
 
@@ -75,17 +79,19 @@ public final class RowLocker {
     private final TransactionKeys keys;
     private final TransactionLocks locks;
     private final TableLocker tables;
+    private final LockEscalation escalation;
     private Map<OnRow, Request> requests = new LinkedHashMap<>();
     private Set<Reference> references = new HashSet<>();
 
-    /** The locks and dependencies in each table, by oid. */
-    private final Map<Integer, Integer> counts = new HashMap<>();
+    /** The checks to repeat because they have locked the wrong row; null unless new locks are being verified. */
+    private @Nullable List<Runnable> repeats;
 
     RowLocker(SessionTransaction transaction, TransactionKeys keys, TransactionLocks locks, TableLocker tables) {
         this.transaction = transaction;
         this.keys = keys;
         this.locks = locks;
         this.tables = tables;
+        escalation = new LockEscalation(transaction, keys, locks, tables);
     }
 
     /** Returns whether a statement continues with the newest version of a row that it has waited for. */
@@ -94,7 +100,7 @@ public final class RowLocker {
     }
 
     private boolean needsLocks(TableDefinition table, RowLockMode mode) {
-        return transaction.isShared(table) && !locks.holdsAllRows(table.oid(), mode);
+        return escalation.needsRowLocks(table, mode);
     }
 
     /** Locks a row or an index entry by the end of the statement. */
@@ -138,7 +144,7 @@ public final class RowLocker {
 
     private void add(TableDefinition table, OnRow row, @Nullable Supplier<SqlException> ifTaken) {
         if (!locks.holds(row) && requests.putIfAbsent(row, new Request(table, ifTaken)) == null) {
-            count(table, row.mode(), 1);
+            escalation.count(table, row.mode(), 1);
         }
     }
 
@@ -146,7 +152,7 @@ public final class RowLocker {
     void dependOn(TableDefinition table, KeyRange range, Runnable recheck) {
         if (isReadCommitted() && needsLocks(table, RowLockMode.SHARE)) {
             recheckOnChange(range, recheck);
-            count(table, RowLockMode.SHARE, 1);
+            escalation.count(table, RowLockMode.SHARE, 1);
         }
     }
 
@@ -161,12 +167,6 @@ public final class RowLocker {
     Bytes committedValue(Bytes key) {
         CommittedKeys committed = keys.committed();
         return committed.get(committed.viewOf(TransactionKeys.LATEST), key);
-    }
-
-    private void count(TableDefinition table, RowLockMode mode, int more) {
-        if (counts.merge(table.oid(), more, Integer::sum) > SqlLimits.MAX_ROW_LOCKS) {
-            lockAll(table, mode);
-        }
     }
 
     /** Acquires the requested locks, and fails if their previous holders have made the statement's changes invalid. */
@@ -201,8 +201,44 @@ public final class RowLocker {
             }
         }
         if (isReadCommitted()) {
-            keys.committed().verifyNew();
+            verifyNew();
         }
+    }
+
+    private void verifyNew() {
+        var checks = new ArrayList<Runnable>();
+        repeats = checks;
+        try {
+            keys.committed().verifyNew();
+        } finally {
+            repeats = null;
+        }
+        checks.forEach(Runnable::run);
+        acquireRequested();
+    }
+
+    /**
+     * Lets a recheck run a check again that requests other locks.
+     *
+     * @throws SqlException if it is too late for that, because the recheck follows the loss of a lock
+     */
+    void repeat(Runnable check) {
+        if (repeats == null) {
+            throw StoreErrors.conflict();
+        }
+        repeats.add(check);
+    }
+
+    private void protectBackfill() {
+        var changed = new LinkedHashMap<TableDefinition, Integer>();
+        if (requests.size() >= LockEscalation.BACKFILL_ROWS) {
+            requests.forEach((row, request) -> {
+                if (request.ifTaken() == null && row.mode() != RowLockMode.KEY_SHARE) {
+                    changed.merge(request.table(), 1, Integer::sum);
+                }
+            });
+        }
+        escalation.protectBackfill(changed, requests.keySet());
     }
 
     private void acquire(TableDefinition table, List<OnRow> rows, RowLockMode strongest) {
@@ -243,66 +279,9 @@ public final class RowLocker {
         }
     }
 
-    /**
-     * A statement that changes many rows on one snapshot, or at {@code SERIALIZABLE} scans many, would nearly always
-     * conflict with a table's other writers. It makes them wait instead.
-     */
-    private void protectBackfill() {
-        if (requests.size() >= BACKFILL_ROWS) {
-            var changed = new LinkedHashMap<TableDefinition, Integer>();
-            requests.forEach((row, request) -> {
-                if (request.ifTaken() == null && row.mode() != RowLockMode.KEY_SHARE) {
-                    changed.merge(request.table(), 1, Integer::sum);
-                }
-            });
-            changed.forEach((table, count) -> {
-                if (count >= BACKFILL_ROWS) {
-                    lockAll(table, RowLockMode.WRITE);
-                }
-            });
-        }
-        if (keys.hasLevel(SqlIsolation.SERIALIZABLE)) {
-            keys.scanned().forEach((storage, count) -> {
-                if (count >= BACKFILL_ROWS) {
-                    tables.tableOf(storage).ifPresent(this::protectScan);
-                }
-            });
-        }
-    }
-
-    private void protectScan(TableDefinition table) {
-        boolean isWritten = requests.keySet().stream()
-                .anyMatch(row -> row.table() == table.oid() && row.mode() != RowLockMode.KEY_SHARE);
-        RowLockMode mode = isWritten ? RowLockMode.WRITE : RowLockMode.SHARE;
-        if (needsLocks(table, mode) && locks.lockAllRowsIfSoon(table.oid(), mode, SCAN_WAIT_MILLIS)) {
-            if (!tables.catchUpWith(table, mode)) {
-                throw new StatementRestart(null);
-            }
-            keys.dependOn(StorageId.of(table).range());
-        }
-    }
-
-    /**
-     * Locks all rows of a table, and makes the commit depend on all of them. If that has to wait, the statement starts
-     * again where possible: writers that wait for its rows would otherwise be in a deadlock with it.
-     */
-    void lockAll(TableDefinition table, RowLockMode wanted) {
-        RowLockMode mode = wanted == RowLockMode.KEY_SHARE ? RowLockMode.SHARE : wanted;
-        if (!needsLocks(table, mode)) {
-            return;
-        }
-        boolean isLocked = locks.tryLockAllRows(table.oid(), mode);
-        if (!isLocked && !transaction.mayRestart()) {
-            locks.lockAllRows(table.oid(), mode);
-            isLocked = true;
-        }
-        if (!isLocked || !tables.catchUpWith(table, mode)) {
-            throw transaction.mayRestart() ? new StatementRestart(() -> lockAll(table, mode)) : StoreErrors.conflict();
-        }
-        if (isReadCommitted()) {
-            keys.committed().verifyNew();
-        }
-        keys.dependOn(StorageId.of(table).range());
+    /** Locks all rows of a table, and makes the commit depend on all of them. The statement may start again. */
+    void lockAll(TableDefinition table, RowLockMode mode) {
+        escalation.lockAll(table, mode);
     }
 
     /**
@@ -320,7 +299,7 @@ public final class RowLocker {
     private List<Outcome> lock(
             TableDefinition table, List<Bytes> ids, RowLockMode mode, LockWait wait, StoreView since) {
         if (wait == LockWait.WAIT && needsLocks(table, mode)) {
-            count(table, mode, (int) ids.stream()
+            escalation.count(table, mode, (int) ids.stream()
                     .filter(id -> !locks.holds(new OnRow(table.oid(), id, mode)))
                     .count());
         }
@@ -336,33 +315,44 @@ public final class RowLocker {
         List<Bytes> locked = skipped.isEmpty()
                 ? ids
                 : ids.stream().filter(id -> !skipped.contains(id)).toList();
-        Set<Bytes> changed = Set.of();
+        List<Bytes> changed = List.of();
         if (isReadCommitted()) {
-            changed = Set.copyOf(keys.committed().changed(locked, since, view));
+            changed = keys.committed().changed(locked, since, view);
         } else if (view.revision() > keys.revision()) {
             checkUnchanged(
                     locked.stream().map(id -> new OnRow(table.oid(), id, mode)).toList(), view, _ -> null);
         }
+        Map<Bytes, Change> changes = changed.isEmpty() ? Map.of() : changes(changed, since, view);
+        // This comes first, because another row of the batch may have moved to such a key.
+        changes.forEach((id, change) -> {
+            var row = new OnRow(table.oid(), id, mode);
+            if (!change.isAt(id) && added.remove(row)) {
+                locks.unlock(row);
+            }
+        });
         var outcomes = new ArrayList<Outcome>(ids.size());
         for (Bytes id : ids) {
-            var row = new OnRow(table.oid(), id, mode);
+            Change change = changes.get(id);
             if (skipped.contains(id)) {
                 outcomes.add(Outcome.SKIPPED);
-                continue;
+            } else if (change != null && !change.isAt(id)) {
+                outcomes.add(follow(table, change, mode, wait, view));
+            } else {
+                dependOnLocked(id, mode, /* isNew= */ added.remove(new OnRow(table.oid(), id, mode)), view);
+                outcomes.add(change == null || keys.isWritten(id) ? Outcome.CURRENT : change.outcome(table));
             }
-            boolean isChanged = changed.contains(id) && !keys.isWritten(id);
-            Bytes value = isChanged ? keys.committed().get(view, id) : null;
-            if (isChanged && value == null) {
-                if (added.remove(row)) {
-                    locks.unlock(row);
-                }
-                outcomes.add(follow(table, id, mode, wait, since, view));
-                continue;
-            }
-            dependOnLocked(id, mode, /* isNew= */ added.remove(row), view);
-            outcomes.add(value == null ? Outcome.CURRENT : updated(table, id, value));
         }
         return outcomes;
+    }
+
+    private Map<Bytes, Change> changes(List<Bytes> ids, StoreView since, StoreView view) {
+        CommittedKeys committed = keys.committed();
+        var changes = new LinkedHashMap<Bytes, Change>();
+        for (Bytes id : ids) {
+            Bytes key = committed.follow(id, since, view);
+            changes.put(id, new Change(key, key.isEmpty() ? null : committed.get(view, key)));
+        }
+        return changes;
     }
 
     /** Acquires locks at once, and returns the keys of the rows that it has skipped. */
@@ -407,21 +397,12 @@ public final class RowLocker {
     }
 
     /** Locks the successor of a row that is no longer under its key, if its primary key was changed. */
-    private Outcome follow(
-            TableDefinition table, Bytes id, RowLockMode mode, LockWait wait, StoreView since, StoreView view) {
-        Bytes moved = keys.committed().follow(id, since, view);
-        Bytes value = moved.equals(id) || keys.isWritten(moved)
-                ? null
-                : keys.committed().get(view, moved);
-        if (value == null) {
+    private Outcome follow(TableDefinition table, Change change, RowLockMode mode, LockWait wait, StoreView view) {
+        if (change.value() == null || keys.isWritten(change.key())) {
             return Outcome.DELETED;
         }
-        Outcome outcome = lock(table, List.of(moved), mode, wait, view).getFirst();
-        return outcome instanceof Outcome.Current ? updated(table, moved, value) : outcome;
-    }
-
-    private static Outcome updated(TableDefinition table, Bytes id, Bytes value) {
-        return new Outcome.Updated(new StoredRow(id, new WholeRows(table).decode(value), false));
+        Outcome outcome = lock(table, List.of(change.key()), mode, wait, view).getFirst();
+        return outcome instanceof Outcome.Current ? change.outcome(table) : outcome;
     }
 
     /** Locks a row that the latest view has, and returns false if it has changed meanwhile. */
@@ -452,7 +433,7 @@ public final class RowLocker {
                 .map(key -> new OnRow(table.oid(), key, RowLockMode.WRITE))
                 .filter(row -> !locks.holds(row))
                 .toList();
-        count(table, RowLockMode.WRITE, added.size());
+        escalation.count(table, RowLockMode.WRITE, added.size());
         acquire(table, added, RowLockMode.WRITE, LockWait.WAIT);
         tables.afterGrant(table, RowLockMode.WRITE);
         return () -> added.forEach(locks::unlock);
@@ -470,6 +451,6 @@ public final class RowLocker {
 
     void end() {
         undo();
-        counts.clear();
+        escalation.end();
     }
 }

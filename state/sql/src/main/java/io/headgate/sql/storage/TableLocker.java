@@ -25,6 +25,7 @@ import io.headgate.store.Bytes;
 import io.headgate.store.IsolationLevel;
 import io.headgate.store.Limits;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -165,13 +166,46 @@ public final class TableLocker implements TableDirectory {
 
     /** Locks the catalog. If another transaction has changed it, the statement starts again or fails. */
     void lockCatalog() {
-        if (!locks.holdsCatalog()) {
-            locks.lockCatalog();
+        lockCatalogAnd(List.of());
+    }
+
+    private void lockCatalogAnd(List<OnTable> tables) {
+        if (locks.holdsCatalog()) {
+            locks.lockTables(tables);
+        } else {
+            acquireTogether(tables);
             if (!isCatalogCurrent()) {
                 throw transaction.mayRestart() ? new StatementRestart(null) : StoreErrors.conflict();
             }
         }
         transaction.forbidRestart();
+    }
+
+    /**
+     * Waits for the catalog without the tables, and for the tables without the catalog. The holder of either may need
+     * the other next, which PostgreSQL allows because it has no lock on the whole catalog.
+     */
+    private void acquireTogether(List<OnTable> tables) {
+        int mark = locks.mark();
+        while (true) {
+            locks.lockCatalog();
+            if (tables.stream().allMatch(locks::tryLockTable)) {
+                return;
+            }
+            locks.releaseTo(mark);
+            locks.lockTables(tables);
+            if (locks.tryLockCatalog()) {
+                return;
+            }
+            locks.releaseTo(mark);
+        }
+    }
+
+    /** Locks the table that a schema change names, before the statement looks at its definition. */
+    public void lockForSchemaChange(TableDefinition table) {
+        if (transaction.isShared(table)) {
+            lockCatalogAnd(List.of(new OnTable(table.oid(), Objects.requireNonNull(schemaMode))));
+        }
     }
 
     private boolean isCatalogCurrent() {
@@ -199,8 +233,7 @@ public final class TableLocker implements TableDirectory {
     void lockForScan(TableDefinition table) {
         if (transaction.isShared(table)) {
             if (schemaMode != null) {
-                lockCatalog();
-                locks.lockTables(List.of(new OnTable(table.oid(), schemaMode)));
+                lockForSchemaChange(table);
             }
             catchUpWith(table, RowLockMode.SHARE);
         }
@@ -208,21 +241,21 @@ public final class TableLocker implements TableDirectory {
 
     /** Locks the catalog, and each table whose definition or references differ in a changed one. */
     void lockForChange(StoredCatalog before, StoredCatalog after) {
-        lockCatalog();
         TableLockMode mode = Objects.requireNonNullElse(schemaMode, TableLockMode.SHARE);
+        var changed = new LinkedHashMap<OnTable, TableDefinition>();
         for (TableDefinition table : before.all(TableDefinition.class)) {
             boolean isSame = after.relation(table.oid()).filter(table::equals).isPresent();
             if (transaction.isShared(table)
                     && mode.excludesWriters()
                     && !(isSame
                             && SessionCatalog.referencingKeys(before, table)
-                                    .equals(SessionCatalog.referencingKeys(after, table)))
-                    && locks.lockTables(
-                            List.of(new OnTable(table.oid(), isSame ? TableLockMode.SHARE_ROW_EXCLUSIVE : mode)))) {
-                // A later statement could not change the rows that the table's last writers have committed.
-                catchUpWith(table, RowLockMode.SHARE);
+                                    .equals(SessionCatalog.referencingKeys(after, table)))) {
+                changed.put(new OnTable(table.oid(), isSame ? TableLockMode.SHARE_ROW_EXCLUSIVE : mode), table);
             }
         }
+        lockCatalogAnd(List.copyOf(changed.keySet()));
+        // A later statement could not change the rows that the tables' last writers have committed.
+        changed.values().forEach(table -> catchUpWith(table, RowLockMode.SHARE));
     }
 
     /**
@@ -301,7 +334,7 @@ public final class TableLocker implements TableDirectory {
         return true;
     }
 
-    /** At {@code READ COMMITTED}, a table whose rows are only locked may change, as long as they stay where they are. */
+    /** At {@code READ COMMITTED}, a table whose rows are only locked may change, unless that moves them. */
     private boolean isInUse(TableDefinition table, Set<Integer> used, StoredCatalog newer) {
         boolean mayChange = keys().hasLevel(SqlIsolation.READ_COMMITTED);
         return inUse.contains(table.oid())

@@ -44,11 +44,19 @@ final class UniqueKeys {
                 () -> ConstraintErrors.duplicateKey(context, table, key.index().index(), key.values());
         if (!key.index().layout().isExact()) {
             checkAtMost(0, key.index().index(), key.values());
-        } else if (keys.isUnused(key.encoded()) || settledOwner(key) == null) {
+        } else if (keys.isUnused(key.encoded()) || becomesUnused(key)) {
             locker.requestNew(table, key.encoded(), duplicate);
         } else {
             throw duplicate.get();
         }
+    }
+
+    private boolean becomesUnused(Key key) {
+        if (locker.isReadCommitted()) {
+            // PostgreSQL would have waited for these locks by now, and their holders may yet free the key.
+            locker.acquireRequested();
+        }
+        return settledOwner(key) == null;
     }
 
     /** Throws if more than some rows have values, in an index whose entries for them may have different keys. */
@@ -85,7 +93,7 @@ final class UniqueKeys {
         }
         while (true) {
             context.checkCancelled();
-            Bytes id = firstOwner(wanted, locksRow ? this::owner : this::settledOwner);
+            Bytes id = firstOwner(wanted, this::settledOwner);
             if (id == null) {
                 long revision = keys.revision();
                 Runnable unlock =

@@ -56,7 +56,7 @@ class StatementRetryTest {
     @Test
     void withoutATimeoutAllAttemptsAreMade() {
         assertThat(client.failure(CHANGE)).isEqualTo(SqlState.SERIALIZATION_FAILURE);
-        assertThat(starts).isEqualTo(2 * SqlLimits.STATEMENT_ATTEMPTS);
+        assertThat(starts).isEqualTo(SqlLimits.STATEMENT_ATTEMPTS);
     }
 
     @Test

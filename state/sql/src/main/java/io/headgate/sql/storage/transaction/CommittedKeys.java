@@ -71,7 +71,7 @@ public final class CommittedKeys {
                         .orElse(false);
     }
 
-    /** Returns the key that a row has in a later view, which is its old key unless its primary key was changed. */
+    /** Returns the key that a row has in a later view, or an empty one if another row has moved to its place. */
     public Bytes follow(Bytes key, StoreView since, StoreView through) {
         return MovedRows.follow(snapshot.reader(), key, since.revision(), through.revision());
     }

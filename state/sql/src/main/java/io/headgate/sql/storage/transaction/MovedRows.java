@@ -49,7 +49,7 @@ final class MovedRows {
 
     /**
      * Returns the key that a row has after the commits between two revisions, which it finds in the history of {@link
-     * StoreKeys#MOVED_ROWS}. That is its old key if it was not moved.
+     * StoreKeys#MOVED_ROWS}. That is its old key if it was not moved, and empty if another row has replaced it.
      */
     static Bytes follow(StoreReader reader, Bytes key, long since, long through) {
         var commits = new ArrayDeque<Bytes>();
@@ -63,6 +63,9 @@ final class MovedRows {
             for (RowMoves.Move move : RowMoves.decode(commit)) {
                 if (move.to().isEmpty() && current.startsWith(move.from())) {
                     throw StoreErrors.conflict();
+                }
+                if (move.to().equals(current)) {
+                    return Bytes.EMPTY;
                 }
                 current = move.from().equals(current) ? move.to() : current;
             }
