@@ -5,6 +5,8 @@
  * <p>To test a feature, add statements to a script in this package's resources. {@code CompareScripts} runs any script,
  * or PostgreSQL's regression suites, and prints the differences. The tests start their own PostgreSQL, unless {@code
  * -Dheadgate.postgres.port} names one on the loopback interface that trusts the user {@code postgres}.
+ *
+ * <p>{@code InterleavedSessionsTest} compares concurrent sessions. Its scripts are in the directory {@code schedules}.
  */
 @NullMarked
 package io.headgate.sql.differential;
