@@ -50,7 +50,7 @@ public final class SqlEngine implements AutoCloseable {
                 new VirtualTables(tables),
                 new SessionRegistry(),
                 LockDirectory.factory(store),
-                new CpuScheduler(environment, Runtime.getRuntime().availableProcessors()),
+                new CpuScheduler(environment, environment.processors()),
                 new QueryMemoryPool(environment.heapBytes()),
                 environment,
                 JavaTime.timestampOfEpochMillis(environment.wallMillis()));

@@ -42,6 +42,11 @@ public interface SqlEnvironment {
         return Runtime.getRuntime().maxMemory();
     }
 
+    /** Returns the number of processors, from which the statements' share of them follows. */
+    default int processors() {
+        return Runtime.getRuntime().availableProcessors();
+    }
+
     /** Sleeps for about this long, or less if the thread is interrupted. */
     void pause(long nanos);
 
