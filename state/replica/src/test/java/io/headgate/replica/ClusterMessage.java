@@ -5,11 +5,15 @@ import io.headgate.replica.protocol.PeerMessage;
 import io.headgate.store.Command;
 import io.headgate.store.Event;
 import io.headgate.store.KeyRange;
+import io.headgate.store.KeyspaceView;
+import io.headgate.store.LockCall;
+import io.headgate.store.LockReply;
 import io.headgate.store.MemberInfo;
 import io.headgate.store.MembershipChange;
 import io.headgate.store.Operation;
 import io.headgate.store.Response;
 import java.util.List;
+import java.util.function.Function;
 
 /** A message on the simulated network: between members, or between a client and a member. */
 public sealed interface ClusterMessage {
@@ -48,6 +52,12 @@ public sealed interface ClusterMessage {
         /** What the cluster has. */
         record ReadLatest(Operation.Range range) implements Ask {}
 
+        /** Any read of the member's state, by a program on the same machine. */
+        record Query(Function<KeyspaceView, Result> read) implements Ask {}
+
+        /** A call of the leader's lock table. */
+        record Lock(LockCall call) implements Ask {}
+
         record Submit(Command command) implements Ask {}
 
         record SubmitEvents(EventCommand<?> command) implements Ask {}
@@ -72,6 +82,10 @@ public sealed interface ClusterMessage {
         record Revision(long revision) implements Result {}
 
         record Got(long revision, Response response) implements Result {}
+
+        record Unchanged(boolean isUnchanged) implements Result {}
+
+        record Locked(LockReply reply) implements Result {}
 
         /** Of a lease; 0 if it is gone. */
         record TimeToLive(long seconds) implements Result {}

@@ -19,6 +19,7 @@ import io.headgate.simulation.Probes;
 import io.headgate.store.ChangeRefused;
 import io.headgate.store.Event;
 import io.headgate.store.KeyRange;
+import io.headgate.store.LockService;
 import io.headgate.store.MemberInfo;
 import io.headgate.store.Operation;
 import io.headgate.store.Refusal;
@@ -99,6 +100,16 @@ public final class SimulatedMember implements Node<ClusterMessage> {
     @Nullable
     Replica replica() {
         return replica;
+    }
+
+    /** Returns whether the member has read its disk. */
+    public boolean isRunning() {
+        return replica != null;
+    }
+
+    /** Returns the lock table, or null unless this member leads and has served a call. */
+    public @Nullable LockService lockTable() {
+        return replica == null ? null : replica.lockTable();
     }
 
     /** A number for a request of its own node; one that is not greater than those before comes too late. */
@@ -344,7 +355,7 @@ public final class SimulatedMember implements Node<ClusterMessage> {
                     Ask.Transfer _,
                     Ask.Format _ -> true;
             case Ask.Begin(var isStrict) -> isStrict;
-            case Ask.Read _, Ask.Follow _, Ask.Members _ -> false;
+            case Ask.Read _, Ask.Query _, Ask.Lock _, Ask.Follow _, Ask.Members _ -> false;
         };
     }
 
@@ -370,6 +381,8 @@ public final class SimulatedMember implements Node<ClusterMessage> {
                                 new Result.Revision(replica.keyspace().revision()));
             case Ask.Read(var range) -> read(replica, range);
             case Ask.ReadLatest(var range) -> replica.readIndex().thenCompose(_ -> read(replica, range));
+            case Ask.Query(var read) -> replica.keyspace().query(read);
+            case Ask.Lock(var call) -> replica.lock(call).thenApply(Result.Locked::new);
             case Ask.Submit(var command) -> replica.submit(command).thenApply(this::submitted);
             case Ask.SubmitEvents(var command) ->
                 EventSamples.submit(replica, command, environment.nanoTime()).thenApply(Result.Applied::new);

@@ -10,9 +10,9 @@ import java.time.Duration;
 import java.util.List;
 
 /** A simulated client that runs SQL transactions, and stays with one node until that node fails a request. */
-final class SimulatedSqlClient implements Client<ClusterMessage, SqlErrand> {
-    /** Longer than a node goes on asking what came of a commit. */
-    private static final long PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
+final class SimulatedSqlClient implements Client<ClusterMessage, SqlRequest> {
+    /** Short, so that a client continues at another node while the locks of its dead one still exist. */
+    private static final long PATIENCE_NANOS = Duration.ofSeconds(4).toNanos();
 
     private final ClientEnvironment<ClusterMessage, List<Access>> environment;
     private int node;
@@ -26,11 +26,11 @@ final class SimulatedSqlClient implements Client<ClusterMessage, SqlErrand> {
     }
 
     @Override
-    public void invoke(SqlErrand errand) {
+    public void invoke(SqlRequest request) {
         long value = HistoryTransaction.value(environment.self(), operations++);
         long id = operations;
         awaited = id;
-        environment.send(node, new ClusterMessage.Beside(new SqlMessage.Run(id, errand, value)));
+        environment.send(node, new ClusterMessage.Beside(new SqlMessage.Run(id, request, value)));
         patience = environment.after(
                 PATIENCE_NANOS, "patience", () -> end(id, new SqlMessage.Ending.Unknown("no answer")));
     }

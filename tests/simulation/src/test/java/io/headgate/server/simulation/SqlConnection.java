@@ -3,117 +3,52 @@ package io.headgate.server.simulation;
 import io.headgate.history.Access;
 import io.headgate.replica.ClusterMessage;
 import io.headgate.server.simulation.SqlMessage.Ending;
+import io.headgate.server.simulation.SqlWorld.Situation;
 import io.headgate.simulation.NodeEnvironment;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
-import io.headgate.sql.session.SqlEngine;
-import io.headgate.sql.session.SqlResult;
-import io.headgate.sql.session.SqlSession;
-import io.headgate.sql.session.SqlStatement;
+import io.headgate.sql.session.SessionClient;
 import io.headgate.sql.session.SqlUser;
-import io.headgate.sql.spi.SqlEnvironment;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Deque;
-import java.util.HashSet;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A client's session on a simulated node. It runs the real SQL engine on a {@link Strand}, with the simulator's store,
- * clock and randomness.
- */
+/** A client's session on a simulated node. It runs on a {@link Strand}, and checks the reason of every failure. */
 final class SqlConnection {
-    static final int LISTS = 4;
-
-    static final String CONFLICT = "a transaction is in another one's way";
-    static final String ORPHAN = "a foreign key refuses a row";
-    static final String DOUBLE = "a unique index refuses a row";
-    static final String UNKNOWN = "nobody knows what came of a commit";
-
-    private static final List<String> TABLES = List.of(
-            "create table if not exists lists (id int primary key)",
-            "create table if not exists entries (list int references lists (id), position int,"
-                    + " value bigint not null, primary key (list, position), unique (value, list))",
-            "create table if not exists owners (id int primary key, badge int not null unique)",
-            "create table if not exists things (owner int not null references owners (id), value bigint not null)",
-            "create index if not exists things_by_owner on things (owner)");
-
-    /** What a transaction may be refused for when others are in its way, or the store does not answer. */
-    private static final Set<SqlState> ABORTS = Set.of(SqlState.SERIALIZATION_FAILURE, SqlState.CANNOT_CONNECT_NOW);
-
     private final NodeEnvironment<ClusterMessage> environment;
+    private final SqlWorld world;
+    private final SqlNode node;
     private final int client;
-    private final String isolation;
-    private final Deque<SqlMessage.Run> waiting = new ArrayDeque<>();
+    private final int processId;
 
-    /** Whoever waits for the next transaction; null while one runs. */
+    /** The request that arrived during a transaction. The client has given up any earlier one. */
+    private SqlMessage.@Nullable Run waiting;
+
+    /** Resumes the strand with the next request; null while one runs. */
     private @Nullable Consumer<SqlMessage.Run> idle;
 
-    private boolean hasTables;
+    private boolean isCommitting;
 
-    private SqlConnection(NodeEnvironment<ClusterMessage> environment, int client, String isolation) {
+    private SqlConnection(NodeEnvironment<ClusterMessage> environment, SqlWorld world, SqlNode node, int client) {
         this.environment = environment;
+        this.world = world;
         this.client = client;
-        this.isolation = isolation;
+        this.node = node;
+        processId = world.open(node);
     }
 
-    static SqlConnection open(
-            NodeEnvironment<ClusterMessage> environment, OwnStore store, int client, String isolation) {
-        var connection = new SqlConnection(environment, client, isolation);
-        Strand.start(strand -> connection.serve(
-                new SqlEngine(
-                        new StrandStore(strand, environment, store::ask),
-                        List::of,
-                        new Surroundings(strand, environment),
-                        _ -> true),
-                strand));
+    static SqlConnection open(NodeEnvironment<ClusterMessage> environment, SqlWorld world, SqlNode node, int client) {
+        var connection = new SqlConnection(environment, world, node, client);
+        Strand.start(connection::serve);
         return connection;
-    }
-
-    /** What an engine has beside its store. */
-    private record Surroundings(Strand strand, NodeEnvironment<ClusterMessage> environment) implements SqlEnvironment {
-        @Override
-        public long nanoTime() {
-            return environment.nanoTime();
-        }
-
-        @Override
-        public long wallMillis() {
-            return environment.wallMillis();
-        }
-
-        @Override
-        public RandomGenerator random() {
-            return environment.random();
-        }
-
-        @Override
-        public void pause(long nanos) {
-            boolean _ = strand.await(done -> environment.after(nanos, "pause", () -> done.accept(true)));
-        }
-
-        /** Tables are small here: nothing is left to do beside the sessions. */
-        @Override
-        public Thread background(String name, Runnable task) {
-            return Thread.ofVirtual().name(name).unstarted(() -> {});
-        }
     }
 
     /** Transactions come one after the other, as on a connection. */
     void accept(SqlMessage.Run run) {
         Consumer<SqlMessage.Run> then = idle;
         if (then == null) {
-            waiting.add(run);
+            waiting = run;
         } else {
             idle = null;
             then.accept(run);
@@ -121,163 +56,131 @@ final class SqlConnection {
     }
 
     private void next(Consumer<SqlMessage.Run> then) {
-        if (waiting.isEmpty()) {
+        SqlMessage.Run run = waiting;
+        waiting = null;
+        if (run == null) {
             idle = then;
         } else {
-            then.accept(waiting.remove());
+            then.accept(run);
         }
     }
 
-    private void serve(SqlEngine engine, Strand strand) {
-        SqlSession session = engine.open(new SqlUser("client" + client, /* mayWrite= */ true, /* mayReadAll= */ true));
+    private void serve(Strand strand) {
+        var user = new SqlUser("client" + client, /* mayWrite= */ true, /* mayReadAll= */ true);
+        var session =
+                node.awaitEngine().open(user, new SessionClient(processId, /* address= */ null, _ -> {}, () -> {}));
+        var sql = new SqlStatements(session, environment.probes(), () -> pause(20), world.hasReadCommitted());
         while (true) {
             SqlMessage.Run run = strand.await(this::next);
-            Ending ending = ending(session, run);
+            world.begin(processId, run.request().errand());
+            Ending ending;
+            try {
+                ending = new Ending.Committed(transact(sql, run.request(), run.value()));
+            } catch (SqlException failure) {
+                sql.execute("rollback");
+                ending = failed(run.request(), failure);
+            }
             environment.send(client, new ClusterMessage.Beside(new SqlMessage.Ran(run.id(), ending)));
         }
     }
 
-    private Ending ending(SqlSession session, SqlMessage.Run run) {
-        try {
-            makeTables(session);
-            ask(session, "begin isolation level " + isolation);
-            List<Access> accesses = carryOut(session, run);
-            ask(session, "commit");
-            return new Ending.Committed(accesses);
-        } catch (SqlException refused) {
-            ask(session, "rollback");
-            return refusal(run.errand(), refused);
+    private List<Access> transact(SqlStatements sql, SqlRequest request, long value) {
+        isCommitting = false;
+        sql.execute("set session characteristics as transaction isolation level " + request.isolation());
+        createTables(sql);
+        if (!request.isInBlock()) {
+            return sql.run(request.errand(), value);
         }
-    }
-
-    private Ending refusal(SqlErrand errand, SqlException refused) {
-        SqlState state = refused.state();
-        environment.probes().sometimes(state == SqlState.SERIALIZATION_FAILURE, CONFLICT);
-        environment.probes().sometimes(state == SqlState.FOREIGN_KEY_VIOLATION, ORPHAN);
-        environment.probes().sometimes(state == SqlState.UNIQUE_VIOLATION, DOUBLE);
-        environment.probes().sometimes(state == SqlState.STATEMENT_COMPLETION_UNKNOWN, UNKNOWN);
-        String why = state.code() + " " + refused.getMessage();
-        if (state == SqlState.STATEMENT_COMPLETION_UNKNOWN) {
-            return new Ending.Unknown(why);
+        sql.execute("begin");
+        List<Access> accesses = sql.run(request.errand(), value);
+        switch (world.hasFaults() && !world.isHealed() ? request.upset() : SqlRequest.Upset.NONE) {
+            case NONE -> {}
+            case NEW_LEADER -> node.moveLeader();
+            case CRASH -> node.crashIn(Duration.ZERO);
+            case CRASH_IN_MERGE -> node.crashInMerge();
         }
-        boolean isExpected = ABORTS.contains(state)
-                || switch (errand) {
-                    case SqlErrand.Hire _ -> state == SqlState.UNIQUE_VIOLATION;
-                    case SqlErrand.Dismiss _, SqlErrand.Give _ -> state == SqlState.FOREIGN_KEY_VIOLATION;
-                    case SqlErrand.Work _, SqlErrand.Take _, SqlErrand.Reindex _, SqlErrand.Audit _ -> false;
-                };
-        environment.probes().always(isExpected, "only what others do is in the way", () -> errand + ": " + why);
-        return new Ending.Refused(why);
-    }
-
-    /** Whoever comes first makes them; all together or none. */
-    private void makeTables(SqlSession session) {
-        if (!hasTables) {
-            ask(session, "begin");
-            TABLES.forEach(table -> ask(session, table));
-            ask(
-                    session,
-                    "insert into lists select x from generate_series(0, " + (LISTS - 1)
-                            + ") as s(x) on conflict do nothing");
-            ask(session, "commit");
-            hasTables = true;
-        }
-    }
-
-    private static List<List<Long>> ask(SqlSession session, String sql, Object... parameters) {
-        SqlStatement statement = session.prepare(sql, List.of());
-        List<List<Long>> rows = new ArrayList<>();
-        var texts = new ArrayList<@Nullable ByteBuffer>();
-        for (Object parameter : parameters) {
-            texts.add(StandardCharsets.UTF_8.encode(parameter.toString()));
-        }
-        try (SqlResult answer =
-                statement.execute(Arrays.<@Nullable Object>asList(statement.decode(texts, _ -> false)))) {
-            while (answer.next()) {
-                rows.add(IntStream.range(0, statement.columns().size())
-                        .mapToObj(column -> Long.parseLong(String.valueOf(answer.value(column))))
-                        .toList());
-            }
-        }
-        return rows;
-    }
-
-    private List<Access> carryOut(SqlSession session, SqlMessage.Run run) {
-        switch (run.errand()) {
-            case SqlErrand.Work work -> {
-                return work(session, work, run.value());
-            }
-            case SqlErrand.Hire(var owner, var badge) ->
-                ask(session, "insert into owners values ($1, $2)", owner, badge);
-            case SqlErrand.Dismiss(var owner) -> ask(session, "delete from owners where id = $1", owner);
-            case SqlErrand.Give(var owner) -> ask(session, "insert into things values ($1, $2)", owner, run.value());
-            case SqlErrand.Take(var owner) -> ask(session, "delete from things where owner = $1", owner);
-            case SqlErrand.Reindex() -> {
-                ask(session, "drop index if exists things_by_owner");
-                ask(session, "create index things_by_owner on things (owner)");
-            }
-            case SqlErrand.Audit() -> audit(session);
-        }
-        return List.of();
-    }
-
-    private static List<Access> work(SqlSession session, SqlErrand.Work work, long value) {
-        List<Access> accesses = new ArrayList<>();
-        if (work.isScan()) {
-            Map<Long, List<Long>> lists = new TreeMap<>();
-            for (List<Long> row : ask(session, "select list, value from entries order by list, position")) {
-                lists.computeIfAbsent(row.getFirst(), _ -> new ArrayList<>()).add(row.getLast());
-            }
-            for (int list = 0; list < LISTS; list++) {
-                accesses.add(new Access.ReadList(SqlErrand.key(list), lists.getOrDefault((long) list, List.of())));
-            }
-        } else {
-            work.reads().forEach(list -> accesses.add(read(session, list)));
-        }
-        for (int list : work.appends()) {
-            ask(
-                    session,
-                    "insert into entries select $1::int, coalesce(max(position), 0) + 1, $2::bigint"
-                            + " from entries where list = $1::int",
-                    list,
-                    value);
-            accesses.add(Access.append(SqlErrand.key(list), value));
-            accesses.add(read(session, list));
+        pause(request.idleMillis());
+        isCommitting = true;
+        sql.execute("commit");
+        if (request.errand() instanceof SqlErrand.Widen) {
+            world.reach(Situation.LARGE_COMMIT, environment);
         }
         return accesses;
     }
 
-    private static Access read(SqlSession session, int list) {
-        return new Access.ReadList(
-                SqlErrand.key(list),
-                ask(session, "select value from entries where list = $1 order by position", list).stream()
-                        .map(List::getFirst)
-                        .toList());
+    private void pause(int millis) {
+        Strand.current().sleep(environment, Duration.ofMillis(millis));
     }
 
-    private void audit(SqlSession session) {
-        List<List<Long>> owners = ask(session, "select id, badge from owners order by id");
-        Set<Long> badges = new HashSet<>();
-        for (List<Long> owner : owners) {
-            environment.probes().always(badges.add(owner.getLast()), "badges are unique", owners::toString);
-            check(
-                    ask(session, "select id from owners where badge = $1", owner.getLast()),
-                    List.of(List.of(owner.getFirst())));
-        }
-        List<List<Long>> orphans = ask(
-                session, "select owner from things where not exists (select 1 from owners where owners.id = owner)");
-        environment.probes().always(orphans.isEmpty(), "every thing has an owner", orphans::toString);
-        List<List<Long>> things = ask(session, "select owner, count(value) from things group by owner order by owner");
-        for (List<Long> each : things) {
-            check(
-                    ask(session, "select count(*) from things where owner = $1", each.getFirst()),
-                    List.of(List.of(each.getLast())));
+    /** The first sessions race to create the tables. */
+    private void createTables(SqlStatements sql) {
+        if (!world.hasTables()) {
+            try {
+                sql.execute("begin");
+                sql.createTables();
+                sql.execute("commit");
+            } catch (SqlException failure) {
+                if (failure.state() != SqlState.DUPLICATE_TABLE) {
+                    throw failure;
+                }
+                sql.execute("rollback");
+            }
+            world.tablesExist();
         }
     }
 
-    private void check(List<List<Long>> byIndex, List<List<Long>> byRows) {
+    private Ending failed(SqlRequest request, SqlException failure) {
+        String why = failure.state().code() + " " + failure.getMessage();
+        Situation situation = situation(request, failure);
+        if (situation != null) {
+            world.reach(situation, environment);
+        }
         environment
                 .probes()
-                .always(byIndex.equals(byRows), "indexes find what rows say", () -> byIndex + ", and rows " + byRows);
+                .always(
+                        isExpected(request, failure.state()),
+                        "a transaction fails only by a constraint, a deadlock, a fault or its level",
+                        () -> request + ": " + why);
+        return failure.state() == SqlState.STATEMENT_COMPLETION_UNKNOWN
+                ? new Ending.Unknown(why)
+                : new Ending.Refused(why);
+    }
+
+    private @Nullable Situation situation(SqlRequest request, SqlException failure) {
+        return switch (failure.state()) {
+            case SERIALIZATION_FAILURE -> {
+                if (String.valueOf(failure.getMessage()).contains("lost its locks")) {
+                    yield Situation.LOST_LOCK;
+                }
+                if (!request.isolation().equals(SqlRequest.READ_COMMITTED)) {
+                    yield Situation.CONFLICT;
+                }
+                yield isCommitting ? Situation.REJECTED_COMMIT : null;
+            }
+            case DEADLOCK_DETECTED -> Situation.DEADLOCK;
+            case FOREIGN_KEY_VIOLATION -> Situation.ORPHAN;
+            case UNIQUE_VIOLATION -> Situation.DUPLICATE;
+            case STATEMENT_COMPLETION_UNKNOWN -> Situation.UNKNOWN_COMMIT;
+            default -> null;
+        };
+    }
+
+    private boolean isExpected(SqlRequest request, SqlState state) {
+        SqlErrand errand = request.errand();
+        return switch (state) {
+            // SqlWorld.checkDeadlock has seen the cycle.
+            case DEADLOCK_DETECTED -> true;
+            case SERIALIZATION_FAILURE ->
+                world.hasFaults() || !request.isolation().equals(SqlRequest.READ_COMMITTED);
+            case CANNOT_CONNECT_NOW, STATEMENT_COMPLETION_UNKNOWN -> world.hasFaults();
+            case UNIQUE_VIOLATION ->
+                errand instanceof SqlErrand.Hire
+                        || errand instanceof SqlErrand.Rebadge
+                        // As in PostgreSQL, a snapshot may lack the entry that has taken the next position.
+                        || (errand instanceof SqlErrand.Work
+                                && request.isolation().equals(SqlRequest.REPEATABLE_READ));
+            case FOREIGN_KEY_VIOLATION -> errand instanceof SqlErrand.Dismiss || errand instanceof SqlErrand.Give;
+            default -> false;
+        };
     }
 }

@@ -7,40 +7,70 @@ import java.util.Set;
 /** A SQL operation that a client requests from a node. Each runs in one transaction. */
 sealed interface SqlErrand {
     /**
-     * Reads some lists, and appends to some.
+     * Reads some lists, and appends to some in the given order.
      *
-     * @param isScan reads all of them by one query instead
+     * @param isScan reads all of them by scans instead
      */
-    record Work(Set<Integer> reads, Set<Integer> appends, boolean isScan) implements SqlErrand {}
+    record Work(Set<Integer> reads, List<Integer> appends, boolean isScan) implements SqlErrand {}
 
-    /** Adds an owner, whose badge nobody else may have. */
+    /** Appends to many lists, and makes their rows too wide for one commit. */
+    record Widen() implements SqlErrand {}
+
+    /** Locks two accounts in this order, and writes balances that the client has computed. */
+    record Transfer(int from, int to, int amount) implements SqlErrand {}
+
+    /** Adds a job to the queue. */
+    record Enqueue() implements SqlErrand {}
+
+    /** Runs the first job that is neither done nor locked. */
+    record Dequeue() implements SqlErrand {}
+
+    /** Adds an owner with a unique badge. */
     record Hire(int owner, int badge) implements SqlErrand {}
 
-    /** Removes an owner, who must own nothing. */
+    /** Changes an owner's badge. */
+    record Rebadge(int owner, int badge) implements SqlErrand {}
+
+    /** Removes an owner, which must own nothing. */
     record Dismiss(int owner) implements SqlErrand {}
 
-    /** Gives a thing to an owner, who must be there. */
+    /** Gives a thing to an owner, which must exist. */
     record Give(int owner) implements SqlErrand {}
 
     /** Takes all things of an owner away. */
     record Take(int owner) implements SqlErrand {}
 
-    /** Drops an index and makes it anew. */
-    record Reindex() implements SqlErrand {}
+    /** Changes the schema. */
+    record Migrate(List<String> statements) implements SqlErrand {}
 
-    /** Looks whether every constraint holds, by the rows and by their indexes. */
+    /** Checks every constraint and invariant, and compares indexes with their tables. */
     record Audit() implements SqlErrand {}
 
-    /** What it appends to lists if it is carried out. */
+    /** Returns its appends to lists. */
     default List<Access> appends(long value) {
-        return this instanceof Work work
-                ? work.appends.stream()
-                        .map(list -> Access.append(key(list), value))
-                        .toList()
-                : List.of();
+        List<Integer> lists = switch (this) {
+            case Work work -> work.appends;
+            case Widen _ -> SqlStatements.UPDATED_LISTS;
+            default -> List.of();
+        };
+        return lists.stream().map(list -> Access.append(key(list), value)).toList();
     }
 
-    /** What a list is called in the history. */
+    /** Returns whether it takes locks in another order than the rest. Every deadlock has such a transaction. */
+    default boolean breaksLockOrder() {
+        return switch (this) {
+            case Work work ->
+                !work.appends.equals(work.appends.stream().sorted().toList());
+            case Transfer transfer -> transfer.from > transfer.to;
+            // Its row comes before its badges, and it waits for a new badge while it holds the old one.
+            case Rebadge _ -> true;
+            // These lock whole tables, which the others use in any order.
+            case Migrate _, Widen _ -> true;
+            case Enqueue _, Dequeue _, Hire _, Dismiss _, Give _, Take _, Audit _ -> false;
+        };
+    }
+
+    /** Returns a list's key in the history. */
     static String key(int list) {
         return "list" + list;
     }

@@ -6,7 +6,7 @@ import java.util.List;
 /** A SQL-related message between clients and simulated nodes. */
 sealed interface SqlMessage {
     /** Of a client: carry this out. Each has a greater id than those before, and a value that no other one writes. */
-    record Run(long id, SqlErrand errand, long value) implements SqlMessage {}
+    record Run(long id, SqlRequest request, long value) implements SqlMessage {}
 
     /** What came of it. */
     record Ran(long id, Ending ending) implements SqlMessage {}

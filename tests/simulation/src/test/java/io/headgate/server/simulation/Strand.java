@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * crash never resumes; its thread is garbage collected.
  */
 final class Strand {
+    private static final ScopedValue<Strand> CURRENT = ScopedValue.newInstance();
+
     private final Semaphore turn = new Semaphore(0);
     private final Semaphore pause = new Semaphore(0);
 
@@ -26,13 +28,18 @@ final class Strand {
         Thread.ofVirtual().name("strand").start(() -> {
             strand.turn.acquireUninterruptibly();
             try {
-                body.accept(strand);
+                ScopedValue.where(CURRENT, strand).run(() -> body.accept(strand));
             } catch (RuntimeException | Error failed) {
                 strand.thrown = failed;
             }
             strand.pause.release();
         });
         strand.goOn();
+    }
+
+    /** Returns the strand that the caller runs on. */
+    static Strand current() {
+        return CURRENT.get();
     }
 
     /** On the simulator's thread: runs it until it waits again, or ends. */

@@ -9,8 +9,13 @@ import io.headgate.store.CommitOutcome;
 import io.headgate.store.IsolationLevel;
 import io.headgate.store.KeyRange;
 import io.headgate.store.KeyValue;
+import io.headgate.store.KeyspaceReads;
+import io.headgate.store.KeyspaceView;
 import io.headgate.store.LeaseHold;
+import io.headgate.store.LockCall;
+import io.headgate.store.LockReply;
 import io.headgate.store.Operation;
+import io.headgate.store.Refusal;
 import io.headgate.store.RefusedException;
 import io.headgate.store.Response;
 import io.headgate.store.Retries;
@@ -28,10 +33,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
-/** A node's view of the store, through the member on the same simulated machine. For use by one {@link Strand}. */
+/** A node's view of the store, through the member on the same simulated machine. For use on a {@link Strand}. */
 final class StrandStore implements Store {
-    private final Strand strand;
+    private final Supplier<Strand> strand;
     private final Environment<?> environment;
     private final Member member;
     private final Backend backend = new Backend();
@@ -48,25 +54,33 @@ final class StrandStore implements Store {
     }
 
     StrandStore(Strand strand, Environment<?> environment, Member member) {
+        this(() -> strand, environment, member);
+    }
+
+    /** Creates a store that all strands of a node can share. */
+    StrandStore(Environment<?> environment, Member member) {
+        this(Strand::current, environment, member);
+    }
+
+    private StrandStore(Supplier<Strand> strand, Environment<?> environment, Member member) {
         this.strand = strand;
         this.environment = environment;
         this.member = member;
     }
 
     private Result ask(Ask what) {
-        Result result = strand.await(then -> member.ask(what, then));
+        Result result = strand.get().await(then -> member.ask(what, then));
         if (result instanceof Result.Failed(var isDefinite, var why)) {
             throw new Unavailable(Unavailable.Reason.TIMEOUT, isDefinite, why);
+        }
+        if (result instanceof Result.Got(var _, Response.Refused(var refusal))) {
+            throw new RefusedException(refusal);
         }
         return result;
     }
 
     private Response answer(Ask what) {
-        Response response = ((Result.Got) ask(what)).response();
-        if (response instanceof Response.Refused(var refusal)) {
-            throw new RefusedException(refusal);
-        }
-        return response;
+        return ((Result.Got) ask(what)).response();
     }
 
     private List<KeyValue> keys(Ask read) {
@@ -95,7 +109,7 @@ final class StrandStore implements Store {
         return new Retries(
                 () -> begin(level),
                 environment.random(),
-                nanos -> strand.await(done -> environment.after(nanos, "pause", () -> done.accept(true))));
+                nanos -> strand.get().await(done -> environment.after(nanos, "pause", () -> done.accept(true))));
     }
 
     @Override
@@ -110,7 +124,47 @@ final class StrandStore implements Store {
 
     @Override
     public List<KeyValue> rangeAt(long revision, KeyRange range, int limit) {
-        return backend.read(range, revision, limit);
+        return catchingUp(() -> backend.read(range, revision, limit));
+    }
+
+    @Override
+    public long modRevisionAt(long revision, Bytes key) {
+        Result result = query(view -> new Result.Revision(KeyspaceReads.modRevision(view, key, revision)));
+        return ((Result.Revision) result).revision();
+    }
+
+    @Override
+    public Optional<Boolean> isUnchanged(List<KeyRange> ranges, long since, long through) {
+        Result result = query(view -> new Result.Unchanged(view.isUnchanged(ranges, since, through)));
+        return Optional.of(((Result.Unchanged) result).isUnchanged());
+    }
+
+    private Result query(Function<KeyspaceView, Result> read) {
+        return catchingUp(() -> ask(new Ask.Query(view -> {
+            try {
+                return read.apply(view);
+            } catch (RefusedException refused) {
+                return new Result.Got(view.revision(), new Response.Refused(refused.refusal()));
+            }
+        })));
+    }
+
+    /** Reads at a revision that the member may not have applied yet, as the grant of a lock can name one. */
+    private <T> T catchingUp(Supplier<T> read) {
+        try {
+            return read.get();
+        } catch (RefusedException refused) {
+            if (!(refused.refusal() instanceof Refusal.FutureRevision)) {
+                throw refused;
+            }
+            ask(new Ask.Begin(/* isStrict= */ true));
+            return read.get();
+        }
+    }
+
+    @Override
+    public LockReply lock(LockCall call) {
+        return ((Result.Locked) ask(new Ask.Lock(call))).reply();
     }
 
     @Override
