@@ -118,6 +118,7 @@ class ConsolePagesTest {
                         "explain",
                         "delivery",
                         "query");
+        assertThat(pages.values()).anyMatch(page -> page.text().contains("SQL deadlocks 0"));
         assertThat(fleet.logs()).doesNotContain("console: cannot");
     }
 

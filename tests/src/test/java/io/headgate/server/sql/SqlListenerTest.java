@@ -76,6 +76,16 @@ final class SqlListenerTest {
     }
 
     @Test
+    void theStatusHasThePrefixOfTheNodesPids() throws IOException {
+        Run run = ask(answer(" }\n"), "ada", "-o", "csv", "-c", "select pg_backend_pid() >> 16 as prefix");
+
+        assertThat(run.out().lines())
+                .containsExactly(
+                        "prefix",
+                        Long.toString(Objects.requireNonNull(place.row()).pidPrefix()));
+    }
+
+    @Test
     void withoutTokensWhoeverIsOnThisMachineMayLook() throws IOException {
         String address = answer(" }\n");
         assertThat(ask(address, "ada", "-c", "select 1 as one, 'a,b' as two", "-c", "select null as none")
