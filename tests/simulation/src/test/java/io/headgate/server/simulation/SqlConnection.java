@@ -138,7 +138,7 @@ final class SqlConnection {
         environment
                 .probes()
                 .always(
-                        isExpected(request, failure.state()),
+                        isExpected(request, failure),
                         "a transaction fails only by a constraint, a deadlock, a fault or its level",
                         () -> request + ": " + why);
         return failure.state() == SqlState.STATEMENT_COMPLETION_UNKNOWN
@@ -165,14 +165,17 @@ final class SqlConnection {
         };
     }
 
-    private boolean isExpected(SqlRequest request, SqlState state) {
+    private boolean isExpected(SqlRequest request, SqlException failure) {
         SqlErrand errand = request.errand();
-        return switch (state) {
+        return switch (failure.state()) {
             // SqlWorld.checkDeadlock has seen the cycle.
             case DEADLOCK_DETECTED -> true;
             case SERIALIZATION_FAILURE ->
                 world.hasFaults() || !request.isolation().equals(SqlRequest.READ_COMMITTED);
-            case CANNOT_CONNECT_NOW, STATEMENT_COMPLETION_UNKNOWN -> world.hasFaults();
+            // Even without faults the simulated network reorders messages, which a peer connection does not.
+            case CANNOT_CONNECT_NOW ->
+                world.hasFaults() || String.valueOf(failure.getMessage()).contains("overtaken by a later batch");
+            case STATEMENT_COMPLETION_UNKNOWN -> world.hasFaults();
             case UNIQUE_VIOLATION ->
                 errand instanceof SqlErrand.Hire
                         || errand instanceof SqlErrand.Rebadge
