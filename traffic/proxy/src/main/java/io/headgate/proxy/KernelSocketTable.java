@@ -1,15 +1,14 @@
 package io.headgate.proxy;
 
+import io.headgate.base.ProcNetAddress;
 import io.headgate.handover.InheritedSockets.Kind;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 
@@ -17,7 +16,6 @@ import java.util.Set;
 final class KernelSocketTable {
     private static final String LISTENING = "0A";
     private static final String UNCONNECTED = "07";
-    private static final int DIGITS_PER_WORD = 8;
 
     private KernelSocketTable() {}
 
@@ -33,11 +31,12 @@ final class KernelSocketTable {
             try (BufferedReader lines = Files.newBufferedReader(table)) {
                 lines.readLine(); // the column titles
                 for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                    // slot, local address, local port, remote address, remote port, state
-                    String[] columns = line.strip().split("[: ]+", 7);
-                    if (columns[5].equals(isUdp ? UNCONNECTED : LISTENING)) {
-                        if (HexFormat.fromHexDigits(columns[2]) == port) {
-                            found.add(address(columns[1]));
+                    // slot, local address, remote address, state
+                    String[] columns = line.strip().split(" +", 5);
+                    if (columns[3].equals(isUdp ? UNCONNECTED : LISTENING)) {
+                        InetSocketAddress local = ProcNetAddress.parse(columns[1]);
+                        if (local.getPort() == port) {
+                            found.add(local.getAddress());
                         }
                     } else if (!isUdp) {
                         break; // Listening sockets come first, and there may be millions of connections.
@@ -46,14 +45,5 @@ final class KernelSocketTable {
             }
         }
         return found;
-    }
-
-    /** Decodes an address that is printed as 32-bit words in the machine's byte order. */
-    private static InetAddress address(String hex) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(hex.length() / 2).order(ByteOrder.nativeOrder());
-        for (int i = 0; i < hex.length(); i += DIGITS_PER_WORD) {
-            bytes.putInt(HexFormat.fromHexDigits(hex, i, i + DIGITS_PER_WORD));
-        }
-        return InetAddress.getByAddress(bytes.array());
     }
 }

@@ -1,11 +1,8 @@
 package io.headgate.sandbox.egress;
 
+import io.headgate.base.ProcNetAddress;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -59,22 +56,7 @@ record ProcNetSocket(InetSocketAddress local, InetSocketAddress remote, String i
         String[] fields = line.strip().split("\\s+", -1);
         return fields.length <= INODE_FIELD || !fields[0].endsWith(":")
                 ? null
-                : new ProcNetSocket(address(fields[1]), address(fields[2]), fields[INODE_FIELD]);
-    }
-
-    /** Such as {@code 0100007F:1F90}: the address in words of the machine's order, the port as one reads it. */
-    private static InetSocketAddress address(String text) {
-        int colon = text.indexOf(':');
-        ByteBuffer octets = ByteBuffer.allocate(colon / 2).order(ByteOrder.nativeOrder());
-        for (int word = 0; word < colon; word += 8) {
-            octets.putInt(Integer.parseUnsignedInt(text, word, word + 8, 16));
-        }
-        try {
-            // An IPv4 address in the form of an IPv6 one becomes an IPv4 address.
-            return new InetSocketAddress(
-                    InetAddress.getByAddress(octets.array()), Integer.parseInt(text.substring(colon + 1), 16));
-        } catch (UnknownHostException impossible) {
-            throw new IllegalStateException(text, impossible);
-        }
+                : new ProcNetSocket(
+                        ProcNetAddress.parse(fields[1]), ProcNetAddress.parse(fields[2]), fields[INODE_FIELD]);
     }
 }
