@@ -76,10 +76,8 @@ final class ModificationBinder {
         Expr where = level.condition(update.where(), Clause.WHERE);
         Returning returning = returning(update.returning());
         SetClause set = SetClause.bind(inTable(update.assignments()), table, scan.columns(), level);
-        LogicalPlan input = PlanSteps.extend(
-                RowLocks.forChange(
-                        PlanSteps.filter(source.get(), where), scan, RowLockMode.WRITE, /* isOptional= */ false),
-                set.shared());
+        LogicalPlan input =
+                PlanSteps.extend(RowLocks.forUpdate(PlanSteps.filter(source.get(), where), scan, set), set.shared());
         return returning.above(
                 input, new RowChange.Update(Objects.requireNonNull(scan.rowId()), scan.columns(), set.newRow()));
     }

@@ -1,11 +1,17 @@
 package io.headgate.sql.bind;
 
+import io.headgate.sql.bind.algebra.ExprSearch;
+import io.headgate.sql.catalog.ColumnDefinition;
+import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
+import io.headgate.sql.logical.Assignment;
+import io.headgate.sql.logical.Expr;
 import io.headgate.sql.logical.LogicalPlan;
 import io.headgate.sql.storage.lock.RowLockMode;
 import io.headgate.sql.syntax.tree.QualifiedName;
 import io.headgate.sql.syntax.tree.SqlQuery;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
@@ -45,12 +51,39 @@ record RowLocks(List<SqlQuery.Locking> clauses) {
         };
         SqlQuery.LockWait waitPolicy = Collections.max(
                 clauses.stream().map(SqlQuery.Locking::waitPolicy).toList());
-        return new LogicalPlan.LockTarget(scan, mode, waitPolicy, /* isOptional= */ false);
+        return new LogicalPlan.LockTarget(scan, mode, waitPolicy, /* isOptional= */ false, List.of());
     }
 
     /** Locks the rows of a scan that a statement is about to change. */
     static LogicalPlan forChange(LogicalPlan input, LogicalPlan.Scan scan, RowLockMode mode, boolean isOptional) {
-        var target = new LogicalPlan.LockTarget(scan, mode, SqlQuery.LockWait.WAIT, isOptional);
+        return lock(input, new LogicalPlan.LockTarget(scan, mode, SqlQuery.LockWait.WAIT, isOptional, List.of()));
+    }
+
+    /** Like {@link #forChange}, for an update with one expression for each column. */
+    static LogicalPlan forUpdate(LogicalPlan input, LogicalPlan.Scan scan, SetClause set) {
+        var table = (TableDefinition) scan.table();
+        var newKeys = new ArrayList<Assignment>();
+        for (int i = 0; i < scan.columns().size() && set.shared().isEmpty(); i++) {
+            ColumnDefinition column = table.columns().get(i);
+            Expr value = set.newRow().get(i);
+            // The value is evaluated twice. The writer upgrades the lock in the cases that are left out here.
+            if (!value.equals(scan.columns().get(i))
+                    && column.generatedSql() == null
+                    && table.indexes().stream()
+                            .anyMatch(index -> index.isReferenceable()
+                                    && index.columnNumbers().contains(column.number()))
+                    && !ExprSearch.hasSubquery(value)
+                    && !ExprSearch.isVolatile(value)) {
+                newKeys.add(new Assignment(scan.columns().get(i), value));
+            }
+        }
+        return lock(
+                input,
+                new LogicalPlan.LockTarget(
+                        scan, RowLockMode.WRITE, SqlQuery.LockWait.WAIT, /* isOptional= */ false, newKeys));
+    }
+
+    private static LogicalPlan lock(LogicalPlan input, LogicalPlan.LockTarget target) {
         return new LogicalPlan.Lock(input, List.of(target), /* recheck= */ null);
     }
 

@@ -58,6 +58,11 @@ public record IndexDefinition(
         return kind != Kind.PLAIN;
     }
 
+    /** Returns whether a foreign key could use this index, so that a change of its columns is a change of a key. */
+    public boolean isReferenceable() {
+        return isUnique() && predicateSql == null && !columnNumbers().contains(0);
+    }
+
     public boolean isConstraint() {
         return kind == Kind.UNIQUE_CONSTRAINT || kind == Kind.PRIMARY_KEY;
     }

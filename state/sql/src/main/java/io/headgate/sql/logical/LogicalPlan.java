@@ -191,8 +191,11 @@ public sealed interface LogicalPlan {
      * A table whose rows are locked.
      *
      * @param isOptional whether a row that has been deleted continues as nulls, as the target of {@code MERGE} does
+     * @param newKeys the new values of unique columns in an update. A row in which one differs is locked as for a
+     *     deletion at once: an upgrade would be in a deadlock with a holder of {@code KEY SHARE} that updates the row.
      */
-    record LockTarget(Scan scan, RowLockMode mode, SqlQuery.LockWait waitPolicy, boolean isOptional) {
+    record LockTarget(
+            Scan scan, RowLockMode mode, SqlQuery.LockWait waitPolicy, boolean isOptional, List<Assignment> newKeys) {
         public TableDefinition table() {
             return (TableDefinition) scan.table();
         }

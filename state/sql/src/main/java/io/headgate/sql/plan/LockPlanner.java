@@ -21,7 +21,11 @@ final class LockPlanner {
 
     PlanPath lock(LogicalPlan.Lock lock, PathDemand demand) {
         var needed = new HashSet<>(demand.needed());
-        lock.targets().forEach(target -> needed.add(target.rowId()));
+        for (LogicalPlan.LockTarget target : lock.targets()) {
+            needed.add(target.rowId());
+            target.newKeys()
+                    .forEach(key -> needed.addAll(finder.facts().variables(List.of(key.variable(), key.value()))));
+        }
         var steps = new ArrayDeque<RecheckStep>();
         for (RecheckStep step : Rechecks.of(lock, List.of()).reversed()) {
             if (!(step instanceof RecheckStep.Compute compute) || needed.contains(compute.variable())) {
@@ -37,14 +41,14 @@ final class LockPlanner {
             var operator = new LockOperator(
                     rows.node(),
                     lock.targets().stream()
-                            .map(target -> target(target, layout))
+                            .map(target -> target(target, node, layout))
                             .toList(),
                     steps.stream().map(step -> step(step, node, layout)).toList());
             return isForChange ? node.finishHidden(operator, layout) : node.finish("LockRows", operator, layout);
         });
     }
 
-    private static LockOperator.Target target(LogicalPlan.LockTarget target, RowLayout layout) {
+    private static LockOperator.Target target(LogicalPlan.LockTarget target, NodeBuilder node, RowLayout layout) {
         return new LockOperator.Target(
                 target.table(),
                 target.mode(),
@@ -53,6 +57,12 @@ final class LockPlanner {
                 layout.position(target.rowId()),
                 target.scan().columns().stream()
                         .map(column -> layout.has(column) ? layout.position(column) : LockOperator.ABSENT)
+                        .toList(),
+                target.newKeys().stream()
+                        .map(key -> new LockOperator.NewKey(
+                                layout.position(key.variable()),
+                                key.variable().type(),
+                                node.compile(key.value(), layout)))
                         .toList());
     }
 

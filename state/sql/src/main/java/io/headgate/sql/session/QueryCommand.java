@@ -9,6 +9,7 @@ import io.headgate.sql.execute.QueryExecution;
 import io.headgate.sql.logical.BoundStatement;
 import io.headgate.sql.session.settings.SettingTable;
 import io.headgate.sql.storage.SessionTransaction;
+import io.headgate.sql.storage.lock.TransactionLocks;
 import io.headgate.sql.syntax.tree.FromItem;
 import io.headgate.sql.syntax.tree.SqlQuery;
 import io.headgate.sql.type.DataType;
@@ -89,9 +90,23 @@ final class QueryCommand implements ExecutableCommand {
     public void analyze() {
         isResultTypeFixed = true;
         if (described == null && standalonePlan() == null) {
-            describedIn = context.catalog();
-            described = bind(describedIn);
+            BoundStatement bound;
+            do {
+                describedIn = context.catalog();
+                bound = bind(describedIn);
+                // Otherwise a schema change in progress could change the columns before the statement runs.
+            } while (bound.returnsRows() && lockTables(QueryPlan.tableLocks(bound)));
+            described = bound;
         }
+    }
+
+    /** Locks the tables that need it, and returns true if the statement must look them up again. */
+    private boolean lockTables(List<TransactionLocks.OnTable> tables) {
+        // A query outside a block is over before a schema change could affect it.
+        return context.user().mayWrite()
+                && (QueryPlan.changesRows(tables)
+                        || context.transactions().block() == TransactionControl.Block.EXPLICIT)
+                && context.lockTables(tables);
     }
 
     @Override
@@ -122,13 +137,8 @@ final class QueryCommand implements ExecutableCommand {
         if (current.changesStoredTables()) {
             context.checkMayWrite();
         }
-        // A query outside a block is over before a schema change could affect it.
-        if (current.changesStoredTables()
-                || (context.transactions().block() == TransactionControl.Block.EXPLICIT
-                        && context.user().mayWrite())) {
-            while (context.lockTables(current.tableLocks())) {
-                current = plan();
-            }
+        while (lockTables(current.tableLocks())) {
+            current = plan();
         }
         if (current.changesStoredTables()) {
             context.allowRestart();

@@ -16,12 +16,12 @@ import io.headgate.sql.storage.lock.TransactionLocks;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BinaryOperator;
-import java.util.stream.Collectors;
 
 /**
  * A bound and planned query, which is valid while its catalog is current.
@@ -40,37 +40,56 @@ record QueryPlan(
         List<TransactionLocks.OnTable> tableLocks,
         boolean changesStoredTables) {
     static QueryPlan of(BoundStatement bound, BindContext context) {
+        List<LogicalPlan> nodes = nodes(bound.plan());
         var relations = new ArrayList<CatalogRelation>();
-        var modes = new LinkedHashMap<Integer, TableLockMode>();
-        for (LogicalPlan node : nodes(bound.plan())) {
-            switch (node) {
-                case LogicalPlan.Scan scan -> {
-                    relations.add(scan.table());
-                    use(scan.table(), TableLockMode.ACCESS_SHARE, modes);
+        var systemTables = new HashSet<String>();
+        for (LogicalPlan node : nodes) {
+            if (node instanceof LogicalPlan.Scan scan) {
+                relations.add(scan.table());
+                if (scan.table() instanceof SystemTableAdapter table) {
+                    systemTables.add(table.name());
                 }
+            }
+        }
+        List<TransactionLocks.OnTable> tableLocks = tableLocks(nodes);
+        return new QueryPlan(
+                context.catalog(),
+                bound,
+                QueryPlanner.plan(bound, context),
+                relations,
+                systemTables,
+                tableLocks,
+                changesRows(tableLocks));
+    }
+
+    static List<TransactionLocks.OnTable> tableLocks(BoundStatement bound) {
+        return tableLocks(nodes(bound.plan()));
+    }
+
+    private static List<TransactionLocks.OnTable> tableLocks(List<LogicalPlan> nodes) {
+        var modes = new LinkedHashMap<Integer, TableLockMode>();
+        for (LogicalPlan node : nodes) {
+            switch (node) {
+                case LogicalPlan.Scan scan -> use(scan.table(), TableLockMode.ACCESS_SHARE, modes);
                 case LogicalPlan.Modify modify -> use(modify.table(), TableLockMode.ROW_EXCLUSIVE, modes);
                 case LogicalPlan.Lock lock ->
                     lock.targets().forEach(target -> use(target.table(), TableLockMode.ROW_SHARE, modes));
                 default -> {}
             }
         }
-        var tableLocks = new ArrayList<TransactionLocks.OnTable>(modes.size());
-        boolean changesStoredTables = false;
-        for (Map.Entry<Integer, TableLockMode> each : modes.entrySet()) {
-            tableLocks.add(new TransactionLocks.OnTable(each.getKey(), each.getValue()));
-            changesStoredTables |= each.getValue() != TableLockMode.ACCESS_SHARE;
+        var locks = new ArrayList<TransactionLocks.OnTable>(modes.size());
+        modes.forEach((table, mode) -> locks.add(new TransactionLocks.OnTable(table, mode)));
+        return locks;
+    }
+
+    /** Returns whether a statement with these locks changes or locks rows. */
+    static boolean changesRows(List<TransactionLocks.OnTable> tableLocks) {
+        for (TransactionLocks.OnTable lock : tableLocks) {
+            if (lock.mode() != TableLockMode.ACCESS_SHARE) {
+                return true;
+            }
         }
-        return new QueryPlan(
-                context.catalog(),
-                bound,
-                QueryPlanner.plan(bound, context),
-                relations,
-                relations.stream()
-                        .filter(SystemTableAdapter.class::isInstance)
-                        .map(CatalogRelation::name)
-                        .collect(Collectors.toUnmodifiableSet()),
-                tableLocks,
-                changesStoredTables);
+        return false;
     }
 
     /** Each of the three modes that statements use conflicts with everything that the weaker ones conflict with. */

@@ -403,6 +403,7 @@ public final class SessionTransaction implements AutoCloseable {
         for (Overlay overlay : overlays) {
             more.put(StoreKeys.job(overlay.source().number()), new SchemaJob.Merge(overlay, Bytes.EMPTY).encode());
         }
+        tables.addMutexWrites(more);
         boolean recordsMoves =
                 keys.hasMovedRows() && StoreErrors.translating(() -> storage.mayWriteFormat(StoreKeys.LOCKING_FORMAT));
         long revision = keys.commit(more, /* publishesOverlays= */ !overlays.isEmpty(), recordsMoves);

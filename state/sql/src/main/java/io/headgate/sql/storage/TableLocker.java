@@ -23,10 +23,13 @@ import io.headgate.sql.storage.transaction.TableDirectory;
 import io.headgate.sql.storage.transaction.TransactionKeys;
 import io.headgate.store.Bytes;
 import io.headgate.store.IsolationLevel;
+import io.headgate.store.KeyRange;
 import io.headgate.store.Limits;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -53,6 +56,9 @@ public final class TableLocker implements TableDirectory {
     /** The oids of the tables whose definitions must not change. */
     private final Set<Integer> inUse = new HashSet<>();
 
+    /** The locks of {@code LOCK TABLE} that a client may use as a mutex, with the storage id of each table. */
+    private final Map<OnTable, Integer> mutexes = new HashMap<>();
+
     private long firstCatalogRevision;
 
     /** The mode in which the running statement locks the tables that it changes; null unless it is a schema change. */
@@ -77,6 +83,7 @@ public final class TableLocker implements TableDirectory {
 
     void begin() {
         inUse.clear();
+        mutexes.clear();
         firstCatalogRevision = catalog.modRevision();
     }
 
@@ -156,7 +163,31 @@ public final class TableLocker implements TableDirectory {
             }
             keys().dependOn(StorageId.of(table).range());
         }
+        if (mode.excludesItself()) {
+            mutexes.put(lock, table.storageId());
+            if (isFirstQuery && locks.revision() > keys().revision()) {
+                keys().advance();
+            }
+            // A snapshot that the client has fixed may be older than the previous holder's commit.
+            if (keys().hasLevel(SqlIsolation.READ_COMMITTED) || isFirstQuery) {
+                afterGrant(table, RowLockMode.KEY_SHARE);
+                keys().dependOn(KeyRange.of(StoreKeys.tableLock(table.storageId())));
+            }
+        }
         return false;
+    }
+
+    /** Adds the writes that make two holders of one exclusive table lock conflict, although neither changes the table. */
+    void addMutexWrites(Map<Bytes, Bytes> writes) {
+        if (!mutexes.isEmpty()
+                && keys().isChanged()
+                && StoreErrors.translating(() -> storage.mayWriteFormat(StoreKeys.LOCKING_FORMAT))) {
+            mutexes.forEach((lock, storageId) -> {
+                if (locks.holds(lock) && tableOf(storageId).isPresent()) {
+                    writes.put(StoreKeys.tableLock(storageId), Bytes.EMPTY);
+                }
+            });
+        }
     }
 
     /** Declares the running statement a schema change, or with null any other statement. */

@@ -139,8 +139,7 @@ public final class TableWriter implements AutoCloseable {
     /** Returns whether an update changes a column that a foreign key could reference. */
     private boolean changesKey(@Nullable Object[] before, @Nullable Object[] after) {
         for (IndexDefinition index : table.indexes()) {
-            if (index.isUnique()
-                    && !IndexEntries.hasExpressions(index)
+            if (index.isReferenceable()
                     && !ConstraintQueue.isIdentical(context, table, index.columnNumbers(), before, after)) {
                 return true;
             }

@@ -13,11 +13,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Monitoring queries on one node find a blocker on another. */
+@Tag("slow")
 class LockStatusTest {
     private static final SqlUser WRITER = new SqlUser("ada", /* mayWrite= */ true, /* mayReadAll= */ true);
     private static final SqlUser READER = new SqlUser("bob", /* mayWrite= */ false, /* mayReadAll= */ false);
@@ -78,6 +80,15 @@ class LockStatusTest {
                                 .isEmpty());
         assertThat(result).isNotDone();
         return result;
+    }
+
+    @Test
+    void preparingAStatementWaitsForAChangeOfItsColumns() throws Exception {
+        holder.run("alter table t add c int default 7");
+        CompletableFuture<List<String>> result = blocked(201, () -> waiter.run("select * from t where id = $1", 1));
+
+        holder.run("commit");
+        assertThat(result.join()).containsExactly("1|0|7");
     }
 
     @ParameterizedTest

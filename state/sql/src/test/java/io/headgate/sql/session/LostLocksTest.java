@@ -41,6 +41,7 @@ final class LostLocksTest {
             update t set v = v + 1 where id = 1 <> delete from t where id = 1
             update t set v = v + 1 where id = 1 <> update t set id = 3 where id = 1
             update heap set v = v + 1 <> update heap set v = v + 2
+            lock table heap <> lock table heap in share row exclusive mode
             select from t where id = 1 for update <> select from t where id = 1 for update
             select from t order by id limit 1 for update skip locked <> select from t where id = 1 for no key update
             select from t where id = 1 for update <> update t set v = 1 where id = 1

@@ -41,11 +41,18 @@ final class SqlSimulationTest {
     }
 
     @Test
+    void readCommittedKeepsItsInvariantsWhateverFails() {
+        runSeeds(CASES, SqlScenario.AtReadCommitted::new);
+    }
+
+    @Test
+    @Tag("exhaustive")
     void readCommittedLosesNoUpdateWhenLocksAreLost() {
         runUntilAllSituationsAreReached(SqlScenario.AtReadCommitted::new);
     }
 
     @Test
+    @Tag("exhaustive")
     void withoutFaultsOnlyConstraintsAndDeadlocksFailReadCommitted() {
         runUntilAllSituationsAreReached(SqlScenario.WithoutFaults::new);
     }

@@ -10,6 +10,7 @@ import io.headgate.sql.storage.RowLocker;
 import io.headgate.sql.storage.StoredRow;
 import io.headgate.sql.storage.lock.RowLockMode;
 import io.headgate.sql.syntax.tree.SqlQuery;
+import io.headgate.sql.type.DataType;
 import io.headgate.store.Bytes;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -33,7 +34,24 @@ public record LockOperator(Operator input, List<LockOperator.Target> targets, Li
             SqlQuery.LockWait waitPolicy,
             boolean isOptional,
             int rowId,
-            List<Integer> columns) {}
+            List<Integer> columns,
+            List<NewKey> newKeys) {
+        RowLockMode modeOf(@Nullable Object[] row, Execution execution) {
+            for (NewKey key : newKeys) {
+                Object before = row[key.position()];
+                Object after = key.value().evaluate(row, execution);
+                if ((before == null || after == null)
+                        ? (before == null) != (after == null)
+                        : key.type().codec().compare(before, after) != 0) {
+                    return RowLockMode.DELETE;
+                }
+            }
+            return mode;
+        }
+    }
+
+    /** The position of a unique column, and the value that an update gives it. */
+    public record NewKey(int position, DataType type, Evaluator value) {}
 
     /** The kinds of {@link io.headgate.sql.logical.RecheckStep}. */
     public enum Action {
@@ -74,9 +92,27 @@ public record LockOperator(Operator input, List<LockOperator.Target> targets, Li
         };
     }
 
-    /** Locks one table's part of some rows. A null key is of an outer join's padding. */
+    /** Locks one table's part of some rows, with one call for each run of rows that need the same mode. */
     private static List<RowLocker.Outcome> lock(
             Target target, @Nullable Object[][] rows, int from, int to, Execution execution) {
+        var outcomes = new ArrayList<RowLocker.Outcome>(to - from);
+        int start = from;
+        RowLockMode mode = target.modeOf(rows[from], execution);
+        for (int i = from + 1; i < to; i++) {
+            RowLockMode next = target.modeOf(rows[i], execution);
+            if (next != mode) {
+                outcomes.addAll(lock(target, mode, rows, start, i, execution));
+                start = i;
+                mode = next;
+            }
+        }
+        outcomes.addAll(lock(target, mode, rows, start, to, execution));
+        return outcomes;
+    }
+
+    /** A null key is of an outer join's padding. */
+    private static List<RowLocker.Outcome> lock(
+            Target target, RowLockMode mode, @Nullable Object[][] rows, int from, int to, Execution execution) {
         var ids = new ArrayList<Bytes>(to - from);
         for (int i = from; i < to; i++) {
             if (rows[i][target.rowId()] instanceof byte[] key) {
@@ -87,7 +123,7 @@ public record LockOperator(Operator input, List<LockOperator.Target> targets, Li
                 .query()
                 .transaction()
                 .rows()
-                .lock(target.table(), ids, target.mode(), target.waitPolicy(), execution.snapshot())
+                .lock(target.table(), ids, mode, target.waitPolicy(), execution.snapshot())
                 .iterator();
         var outcomes = new ArrayList<RowLocker.Outcome>(to - from);
         for (int i = from; i < to; i++) {

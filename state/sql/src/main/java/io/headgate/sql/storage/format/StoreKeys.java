@@ -19,7 +19,7 @@ public final class StoreKeys {
     public static final KeyRange JOBS = KeyRange.prefix(Bytes.of(PREFIX + "w"));
     public static final KeyRange CLAIMS = KeyRange.prefix(Bytes.of(PREFIX + "b"));
 
-    /** The format of SQL tables from which all nodes know {@link #MOVED_ROWS} and {@link Overlay}s. */
+    /** The format of SQL tables from which all nodes know {@link #MOVED_ROWS}, {@link #tableLock} and overlays. */
     public static final int LOCKING_FORMAT = 3;
 
     private StoreKeys() {}
@@ -30,6 +30,10 @@ public final class StoreKeys {
 
     public static Bytes sequenceEpoch(int storageId) {
         return begin('e', storageId).toBytes();
+    }
+
+    public static Bytes tableLock(int storageId) {
+        return begin('x', storageId).toBytes();
     }
 
     public static Bytes job(int storageId) {

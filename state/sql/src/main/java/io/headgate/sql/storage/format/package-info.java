@@ -16,6 +16,7 @@
  *   <li>{@code b}, a storage id: the claim of a running bulk load, which is the letter {@code t} or {@code i}.
  *   <li>{@code f}: empty; written by a transaction that has locked more rows than it can write back.
  *   <li>{@code m}: the primary keys that the last transaction to change any has changed ({@code RowMoves}).
+ *   <li>{@code x}, a table's storage id: empty; written by a transaction that has locked the table exclusively.
  *   <li>{@code n}: the next storage id for a bulk load, in decimal digits.
  * </ul>
  *
@@ -23,8 +24,8 @@
  *
  * <p>Format 1 of the catalog is written while older nodes run, and cannot express every definition. Format 2 is written
  * afterwards, and older nodes reject it, so they never meet the keys and values that only it refers to. Each index
- * keeps the key format with which it was built. The key {@code m}, and the {@code Overlay} of a large transaction, need
- * format 3.
+ * keeps the key format with which it was built. The keys {@code m} and {@code x}, and the {@code Overlay} of a large
+ * transaction, need format 3.
  */
 @NullMarked
 package io.headgate.sql.storage.format;

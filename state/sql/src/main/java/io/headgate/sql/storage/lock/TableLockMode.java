@@ -39,6 +39,11 @@ public enum TableLockMode {
         return (conflicts & ROW_EXCLUSIVE.bit) != 0;
     }
 
+    /** Returns whether only one transaction at a time can hold this mode. */
+    public boolean excludesItself() {
+        return isIn(conflicts);
+    }
+
     boolean isIn(int modes) {
         return (modes & bit) != 0;
     }

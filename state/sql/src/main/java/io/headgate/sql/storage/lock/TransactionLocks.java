@@ -68,6 +68,10 @@ public final class TransactionLocks {
         return !items.isEmpty();
     }
 
+    public boolean holds(OnTable table) {
+        return owner.holds(item(table));
+    }
+
     public boolean tryLockTable(OnTable table) {
         return tryAcquire(item(table));
     }

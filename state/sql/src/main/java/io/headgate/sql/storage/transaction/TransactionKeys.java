@@ -400,6 +400,9 @@ public final class TransactionKeys {
         }
         List<KeyValue> stored = snapshot().reader().read(revision(), range, SqlLimits.MAX_KEYS_DROPPED_AT_ONCE);
         hasRead = true;
+        if (!storage.isIndex() && peek(StoreKeys.tableLock(storage.number())) != null) {
+            put(StoreKeys.tableLock(storage.number()), null);
+        }
         // Deletions in a spilled storage would go to its overlay, which is dropped too.
         boolean needsJob = !stored.isEmpty() && (isHalfFull() || isSpilled(storage));
         if (needsJob || stored.size() == SqlLimits.MAX_KEYS_DROPPED_AT_ONCE) {
