@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Serves one PostgreSQL client connection: reads messages, steps the protocol and performs the I/O. Confined to its own
- * thread, except for {@link #cancel}, {@link #closeIfLate} and {@link #end}.
+ * thread, except for {@link #cancel}, {@link #closeIfLate}, {@link #end} and {@link #endIfIdle}.
  */
 final class PgClientConnection implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(PgClientConnection.class);
@@ -81,6 +81,8 @@ final class PgClientConnection implements Runnable {
 
     /** The error that ends the connection; null while it may continue. Written by any thread. */
     private volatile @Nullable SqlException ending;
+
+    private volatile boolean isIdle;
 
     private record Deadline(long atNanos) {
         static Deadline in(Duration time) {
@@ -130,6 +132,13 @@ final class PgClientConnection implements Runnable {
             socket.shutdownInput();
         } catch (IOException _) {
             // The client has disconnected.
+        }
+    }
+
+    /** Ends the connection if it is waiting for its client outside a transaction. */
+    void endIfIdle(SqlException error) {
+        if (isIdle) {
+            end(error);
         }
     }
 
@@ -306,12 +315,12 @@ final class PgClientConnection implements Runnable {
                         this::notice,
                         () -> end(SessionActivity.terminationError())));
         session = opened;
-        try (var protocol = new PgQueryProtocol(opened, out, server.counters())) {
+        try (var protocol = new PgQueryProtocol(opened, out, server.counters(), () -> ending)) {
             out.authenticated();
             protocol.begin(admit.startUp().settings(), key);
-            PgClientMessage message = next(protocol.idleTimeoutMillis());
+            PgClientMessage message = nextCommand(protocol, /* isBetweenTransactions= */ true);
             while (message != null && protocol.handle(message)) {
-                message = ending != null ? null : next(protocol.idleTimeoutMillis());
+                message = nextCommand(protocol, protocol.isBetweenTransactions());
             }
             SqlException error = ending;
             if (error != null) {
@@ -320,6 +329,18 @@ final class PgClientConnection implements Runnable {
         } finally {
             session = null;
         }
+    }
+
+    /** Returns the client's next message, or null if the connection is to end. */
+    private @Nullable PgClientMessage nextCommand(PgQueryProtocol protocol, boolean isBetweenTransactions)
+            throws IOException {
+        isIdle = isBetweenTransactions;
+        if (isBetweenTransactions && server.isDraining()) {
+            ending = PgWireServer.shutdownError();
+        }
+        PgClientMessage message = ending != null ? null : next(protocol.idleTimeoutMillis());
+        isIdle = false;
+        return message;
     }
 
     private static SqlException idleTimeout(boolean isInTransaction) {

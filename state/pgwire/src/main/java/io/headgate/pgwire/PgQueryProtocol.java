@@ -14,6 +14,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +34,11 @@ final class PgQueryProtocol implements AutoCloseable {
     private final SqlSession session;
     private final PgMessageWriter out;
     private final PgServerCounters counters;
+    private final Supplier<@Nullable SqlException> ending;
+
+    /** Whether the last message was answered with {@code ReadyForQuery}. */
+    private boolean isReady;
+
     private final PgSessionParameters parameters;
     private final PgResultSender results;
     private final PgPortals portals;
@@ -66,7 +72,13 @@ final class PgQueryProtocol implements AutoCloseable {
         void run() throws IOException;
     }
 
-    PgQueryProtocol(SqlSession session, PgMessageWriter out, PgServerCounters counters) {
+    /** @param ending returns the error with which the server is ending the connection, or null */
+    PgQueryProtocol(
+            SqlSession session,
+            PgMessageWriter out,
+            PgServerCounters counters,
+            Supplier<@Nullable SqlException> ending) {
+        this.ending = ending;
         this.session = session;
         this.out = out;
         this.counters = counters;
@@ -94,6 +106,7 @@ final class PgQueryProtocol implements AutoCloseable {
      * @throws SqlException if the session cannot continue
      */
     boolean handle(PgClientMessage message) throws IOException {
+        isReady = false;
         isIdle = false;
         PgClientMessage.Execute previous = pending;
         if (previous != null) {
@@ -130,6 +143,11 @@ final class PgQueryProtocol implements AutoCloseable {
                 throw new PgProtocolViolation("unexpected startup or password message after authentication");
         }
         return true;
+    }
+
+    /** Returns whether closing the connection now would interrupt nothing. */
+    boolean isBetweenTransactions() {
+        return isReady && session.status() == SqlSession.Status.IDLE;
     }
 
     private void extended(Step step) throws IOException {
@@ -181,6 +199,10 @@ final class PgQueryProtocol implements AutoCloseable {
         if (error.state() == SqlState.ADMIN_SHUTDOWN) {
             throw error;
         }
+        SqlException cause = ending.get();
+        if (cause != null && error.state() == SqlState.QUERY_CANCELED) {
+            throw cause;
+        }
         if (copy != null) {
             copy.rows.close();
             copy = null;
@@ -205,6 +227,7 @@ final class PgQueryProtocol implements AutoCloseable {
     }
 
     private void ready() throws IOException {
+        isReady = true;
         SqlSession.Status status = session.status();
         if (status == SqlSession.Status.IDLE) {
             portals.closeAll();

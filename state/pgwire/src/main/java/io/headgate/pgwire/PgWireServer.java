@@ -58,6 +58,7 @@ public final class PgWireServer implements AutoCloseable {
 
     private volatile Settings settings;
     private volatile boolean isClosed;
+    private volatile boolean isDraining;
     private int acceptedCount;
 
     /**
@@ -215,25 +216,41 @@ public final class PgWireServer implements AutoCloseable {
         }
     }
 
+    /** Ends each connection as soon as it is between transactions, and returns whether all have ended in time. */
+    public boolean drain(Duration timeout) throws InterruptedException {
+        stopAccepting();
+        isDraining = true;
+        connections.values().forEach(connection -> connection.endIfIdle(shutdownError()));
+        return awaitSessions(timeout);
+    }
+
+    boolean isDraining() {
+        return isDraining;
+    }
+
+    static SqlException shutdownError() {
+        return new SqlException(SqlState.CANNOT_CONNECT_NOW, "the node is shutting down");
+    }
+
     /** Ends all connections with a shutdown error, and waits a short time for their sessions to close. */
     @Override
     public void close() {
         stopAccepting();
-        var error = new SqlException(SqlState.CANNOT_CONNECT_NOW, "the node is shutting down");
-        connections.values().forEach(connection -> connection.end(error));
+        connections.values().forEach(connection -> connection.end(shutdownError()));
         try {
-            awaitSessions();
+            awaitSessions(CLOSE_TIMEOUT);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void awaitSessions() throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
+    private boolean awaitSessions(Duration timeout) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
         synchronized (admitted) {
             while (!admitted.isEmpty() && deadlineNanos - System.nanoTime() > 0) {
                 TimeUnit.NANOSECONDS.timedWait(admitted, deadlineNanos - System.nanoTime());
             }
+            return admitted.isEmpty();
         }
     }
 }

@@ -9,6 +9,7 @@ import io.headgate.store.MemberStore;
 import java.io.IOException;
 import java.net.Socket;
 import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -152,9 +153,26 @@ final class SessionEndTest {
     @ParameterizedTest
     @ValueSource(strings = {LOCK, "update t set v = v + 1"})
     void closingTheServerWaitsForItsSessions(String lock) throws Exception {
-        FutureTask<String> _ = block(lock);
+        FutureTask<String> outcome = block(lock);
         server.close();
         assertThat(engine.sessions().all()).isEmpty();
+        assertThat(outcome.get()).as("the holder may end first").isIn("57P03", "granted");
+    }
+
+    @Test
+    void aDrainLetsOpenTransactionsCommitAndEndsIdleConnections() throws Exception {
+        Statement idle = connect();
+        FutureTask<String> outcome = block("update t set v = v + 1");
+        assertThat(server.drain(Duration.ZERO)).isFalse();
+        assertThatExceptionOfType(SQLException.class).isThrownBy(() -> idle.execute("select 1"));
+
+        holder.execute("commit");
+        assertThat(outcome.get()).isEqualTo("granted");
+        try (ResultSet row = waiter.executeQuery("select v from t")) {
+            assertThat(row.next() ? row.getInt(1) : 0).isEqualTo(2);
+        }
+        waiter.execute("commit");
+        assertThat(server.drain(Duration.ofSeconds(30))).isTrue();
     }
 
     @Test

@@ -45,6 +45,9 @@ import org.jspecify.annotations.Nullable;
  * at a time, except for {@link #report}.
  */
 public final class SqlListener implements NodeComponent {
+    /** Long enough for an application's transactions. A client that idles in one holds up others with its locks. */
+    private static final Duration MAX_DRAIN = Duration.ofSeconds(5);
+
     private static final int BACKLOG = 100;
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
@@ -279,6 +282,12 @@ public final class SqlListener implements NodeComponent {
         if (now != null) {
             now.server.stopAccepting();
         }
+    }
+
+    @Override
+    public boolean drain(Duration timeout) throws InterruptedException {
+        Served now = served;
+        return now == null || now.server.drain(timeout.compareTo(MAX_DRAIN) < 0 ? timeout : MAX_DRAIN);
     }
 
     /** Ends what runs. */

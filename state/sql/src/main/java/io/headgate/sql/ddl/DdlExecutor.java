@@ -101,12 +101,22 @@ public final class DdlExecutor {
     public static TableLockMode lockMode(SchemaStatement statement) {
         return switch (statement) {
             case SchemaStatement.CreateIndex _ -> TableLockMode.SHARE;
+            case SchemaStatement.Drop drop when drop.concurrently() -> TableLockMode.SHARE;
+            case SchemaStatement.AlterTable alter
+            when alter.actions().stream().allMatch(AlterAction.ValidateConstraint.class::isInstance) ->
+                TableLockMode.SHARE_UPDATE_EXCLUSIVE;
             case SchemaStatement.AlterTable alter
             when alter.actions().stream().allMatch(DdlExecutor::addsForeignKey) -> TableLockMode.SHARE_ROW_EXCLUSIVE;
             // Rows and index entries do not contain the labels, so their writers can continue.
             case SchemaStatement.AddEnumLabel _, SchemaStatement.RenameEnumLabel _ -> TableLockMode.ACCESS_SHARE;
             default -> TableLockMode.ACCESS_EXCLUSIVE;
         };
+    }
+
+    /** Returns whether a statement has {@code CONCURRENTLY}, and so must not hold up writers while it waits. */
+    public static boolean isConcurrent(SchemaStatement statement) {
+        return (statement instanceof SchemaStatement.CreateIndex create && create.concurrently())
+                || (statement instanceof SchemaStatement.Drop drop && drop.concurrently());
     }
 
     private static boolean addsForeignKey(AlterAction action) {

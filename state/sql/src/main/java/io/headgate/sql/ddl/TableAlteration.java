@@ -122,7 +122,8 @@ final class TableAlteration {
             case AlterAction.DropExpression drop -> columns.dropExpression(drop);
             case AlterAction.DropConstraint drop -> dropConstraint(table, drop);
             case AlterAction.AlterConstraint change -> alterConstraint(table, change);
-            case AlterAction.ValidateConstraint(var name) -> validate(table, name);
+            case AlterAction.ValidateConstraint(var name) ->
+                edit.transaction().checkRows(table, () -> validate(table, name));
             case AlterAction.SetOptions change ->
                 edit.put(table.withOptions(new TableDefinition.Options(
                         options.isUnlogged(),

@@ -66,7 +66,9 @@ final class SchemaCommand implements ExecutableCommand {
         context.scope().isSchemaChange = true;
         context.activity().track(operation);
         context.allowRestart();
-        context.transaction().tables().setSchemaMode(DdlExecutor.lockMode(statement));
+        context.transaction()
+                .tables()
+                .setSchemaMode(DdlExecutor.lockMode(statement), DdlExecutor.isConcurrent(statement));
         lockNamedTable();
         String tag = DdlExecutor.execute(statement, context, BuiltInFunctions.TABLE, parameters, values);
         if (statement instanceof SchemaStatement.CreateSchema schema) {

@@ -84,7 +84,7 @@ public final class ForeignKeyChecks {
     public void checkAllRows() {
         int[] columns = key.columns().stream().mapToInt(Integer::intValue).toArray();
         context.transaction().dependOn(child);
-        if (!keys.isEmpty(StorageId.of(child))) {
+        if (keys.recordsDependencies() && !keys.isEmpty(StorageId.of(child))) {
             locker.lockAll(parent, RowLockMode.SHARE);
         }
         var last = new AtomicReference<List<@Nullable Object>>(List.of());

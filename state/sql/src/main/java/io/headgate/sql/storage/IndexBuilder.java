@@ -36,7 +36,7 @@ public final class IndexBuilder {
                 && !rows.isTemporary()
                 && !transaction.isCreatedHere(rows)
                 && !index.deferral().isDeferrable()
-                && hasManyRows(keys, rows)) {
+                && (transaction.tables().isConcurrent() || hasManyRows(keys, rows))) {
             transaction.buildAfterCommit(entries);
             return index.withStorage(index.storageId(), index.keyFormat(), false);
         }

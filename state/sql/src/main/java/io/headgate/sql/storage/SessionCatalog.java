@@ -201,16 +201,26 @@ final class SessionCatalog {
         StoredCatalog before = EnumTypes.refresh(version.catalog(), now.enums());
         return before.all(TableDefinition.class).stream()
                 .filter(table -> !(now.relation(table.oid()).orElse(null) instanceof TableDefinition other
-                                && asBuilt(other).equals(asBuilt(table)))
+                                && asEnforced(other).equals(asEnforced(table)))
                         || !referencingKeys(now, table).equals(referencingKeys(before, table)))
                 .toList();
     }
 
-    /** Writers maintain an index in the same way before and after it is ready. */
-    private static TableDefinition asBuilt(TableDefinition table) {
+    /** Returns a table as its writers see it: it does not matter whether indexes are ready and constraints valid. */
+    static TableDefinition asEnforced(TableDefinition table) {
         return table.withIndexes(table.indexes().stream()
-                .map(index -> index.withStorage(index.storageId(), index.keyFormat(), true))
-                .toList());
+                        .map(index -> index.withStorage(index.storageId(), index.keyFormat(), true))
+                        .toList())
+                .withChecks(table.checks().stream()
+                        .map(check -> check.with(check.name(), check.sql(), true))
+                        .toList())
+                .withForeignKeys(table.foreignKeys().stream()
+                        .map(SessionCatalog::asValid)
+                        .toList());
+    }
+
+    private static ForeignKeyConstraint asValid(ForeignKeyConstraint key) {
+        return key.with(key.name(), key.deferral(), true);
     }
 
     /** Continues the transaction with a newer version. It may differ only if the transaction has changed nothing. */
@@ -233,7 +243,7 @@ final class SessionCatalog {
 
     static List<ForeignKeyConstraint> referencingKeys(StoredCatalog catalog, TableDefinition table) {
         return catalog.references(table.oid()).stream()
-                .map(StoredCatalog.Reference::key)
+                .map(reference -> asValid(reference.key()))
                 .toList();
     }
 

@@ -251,8 +251,22 @@ public final class SessionTransaction implements AutoCloseable {
 
     /** Makes other writers of a table wait, and the commit fail if one changes its rows nevertheless. */
     void dependOn(TableDefinition table) {
-        tables.lockForScan(table);
-        rows.lockAll(table, RowLockMode.SHARE);
+        if (keys.recordsDependencies()) {
+            tables.lockForScan(table);
+            rows.lockAll(table, RowLockMode.SHARE);
+        }
+    }
+
+    /**
+     * Runs a check of all rows of a table. Other writers wait, unless they already enforce the constraint: rows that
+     * satisfy it in one snapshot then do so in all later ones.
+     */
+    public void checkRows(TableDefinition table, Runnable check) {
+        if (tables.isValidating(table)) {
+            keys.withoutDependencies(check);
+        } else {
+            check.run();
+        }
     }
 
     /** Returns whether other transactions can lock and change a table's rows. */
@@ -277,7 +291,7 @@ public final class SessionTransaction implements AutoCloseable {
         isUnmarked = isNextUnmarked;
         isNextUnmarked = false;
         forbidRestart();
-        tables.setSchemaMode(null);
+        tables.setSchemaMode(null, /* isConcurrent= */ false);
         rowNumbers.beginStatement();
         return keys.nextCommand();
     }

@@ -64,6 +64,9 @@ public final class TableLocker implements TableDirectory {
     /** The mode in which the running statement locks the tables that it changes; null unless it is a schema change. */
     private @Nullable TableLockMode schemaMode;
 
+    /** Whether the running statement has {@code CONCURRENTLY}. */
+    private boolean isConcurrent;
+
     TableLocker(
             SessionTransaction transaction,
             SqlStorage storage,
@@ -191,8 +194,20 @@ public final class TableLocker implements TableDirectory {
     }
 
     /** Declares the running statement a schema change, or with null any other statement. */
-    public void setSchemaMode(@Nullable TableLockMode mode) {
+    public void setSchemaMode(@Nullable TableLockMode mode, boolean isConcurrent) {
         schemaMode = mode;
+        this.isConcurrent = isConcurrent;
+    }
+
+    boolean isConcurrent() {
+        return isConcurrent;
+    }
+
+    /** Returns whether the statement only validates constraints that all of a table's writers already enforce. */
+    boolean isValidating(TableDefinition table) {
+        return schemaMode == TableLockMode.SHARE_UPDATE_EXCLUSIVE
+                && catalog.base().relation(table.oid()).orElse(null) instanceof TableDefinition committed
+                && SessionCatalog.asEnforced(committed).equals(SessionCatalog.asEnforced(table));
     }
 
     /** Locks the catalog. If another transaction has changed it, the statement starts again or fails. */
@@ -224,7 +239,11 @@ public final class TableLocker implements TableDirectory {
                 return;
             }
             locks.releaseTo(mark);
-            locks.lockTables(tables);
+            if (isConcurrent) {
+                tables.forEach(locks::lockTableInGap);
+            } else {
+                locks.lockTables(tables);
+            }
             if (locks.tryLockCatalog()) {
                 return;
             }

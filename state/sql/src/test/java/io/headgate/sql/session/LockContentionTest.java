@@ -3,6 +3,7 @@ package io.headgate.sql.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.sql.error.SqlState;
+import io.headgate.store.Bytes;
 import io.headgate.store.LockCall;
 import io.headgate.store.LockReply;
 import io.headgate.store.Store;
@@ -146,5 +147,58 @@ final class LockContentionTest {
         isFull.set(false);
         session.run("update parent set v = 1 where id = 1");
         assertThat(session.run("select sum(v) from parent")).containsExactly("1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"create index concurrently on parent (v)", "drop index concurrently old"})
+    void aConcurrentIndexChangeWaitsForAnOpenWriterWithoutBlockingOthers(String change) {
+        TestDatabase.Client other = database.client();
+        other.run("create index old on parent (v, id)");
+        client.run("begin");
+        client.run("update parent set v = 1 where id = 1");
+        CompletableFuture<List<String>> changed = database.start(database.client(), change);
+
+        other.run("set lock_timeout = '10s'");
+        other.run("begin");
+        other.run("update parent set v = 1 where id = 2");
+        other.run("commit");
+        assertThat(changed).isNotDone();
+        client.run("commit");
+        changed.join();
+        assertThat(other.run("select id from parent where v = 1 order by id")).containsExactly("1", "2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"serializable", "repeatable read", "read committed"})
+    void validatingConstraintsNeitherWaitsForWritersNorFailsThem(String level) {
+        TestDatabase.Client migration = database.client();
+        migration.run("insert into child (parent) values (1), (2)");
+        migration.run("alter table child add constraint c check (parent > 0) not valid");
+        migration.run("alter table child add constraint f foreign key (parent) references parent not valid");
+        client.run("begin");
+        client.run("update parent set v = 1 where id = 1");
+        client.run("insert into child (parent) values (3)");
+
+        migration.run("set lock_timeout = '10s'");
+        migration.run("begin isolation level " + level);
+        migration.run("alter table child validate constraint c, validate constraint f");
+        database.client().run("delete from child where parent = 2");
+        migration.run("commit");
+        client.run("commit");
+
+        assertThat(client.run("select convalidated from pg_constraint where conname in ('c', 'f')"))
+                .containsExactly("t", "t");
+        assertThat(client.run("select parent from child order by 1")).containsExactly("1", "3");
+    }
+
+    @Test
+    void aLockedRowOutlastsACompaction() {
+        client.run("begin");
+        client.run("update parent set v = 7 where id = 1");
+        database.client().run("update parent set v = 1 where id = 2");
+        database.store().compact(database.store().put(Bytes.of("other"), Bytes.EMPTY));
+        client.run("commit");
+
+        assertThat(client.run("select v from parent where id = 1")).containsExactly("7");
     }
 }

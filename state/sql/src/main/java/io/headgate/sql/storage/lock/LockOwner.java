@@ -22,6 +22,11 @@ final class LockOwner {
     /** The time after which a wait notices a cancellation. A grant ends a poll at once. */
     private static final int POLL_MILLIS = 100;
 
+    /** The range of the time for which {@link #acquireInGap} holds up others at once. */
+    private static final int MIN_QUEUE_MILLIS = 20;
+
+    private static final int MAX_QUEUE_MILLIS = 500;
+
     private final NodeLocks node;
     private final LockSession session;
     private Map<Bytes, Integer> held = new HashMap<>();
@@ -140,7 +145,7 @@ final class LockOwner {
                         TimeUnit.NANOSECONDS.toMillis(node.environment().nanoTime() - startNanos);
                 long leftMillis = timeoutMillis == 0 ? POLL_MILLIS : timeoutMillis - waitedMillis;
                 if (leftMillis <= 0) {
-                    throw new SqlException(SqlState.LOCK_NOT_AVAILABLE, "canceling statement due to lock timeout");
+                    throw timedOut();
                 }
                 int granted = send(chunk(items, done), policy, (int) Math.min(POLL_MILLIS, leftMillis));
                 if (granted > 0) {
@@ -173,6 +178,37 @@ final class LockOwner {
         } finally {
             session.setAwaitedLock(null);
         }
+    }
+
+    /**
+     * Acquires an item without keeping others in the queue for long. It alternates between a short time in the queue
+     * and a longer wait as an {@code observer}, which has the same conflicts but holds up no writer.
+     */
+    void acquireInGap(LockItem item, LockItem observer) {
+        if (tryAcquire(List.of(item)) == 1) {
+            return;
+        }
+        waitCount++;
+        long startNanos = node.environment().nanoTime();
+        runWait(() -> {
+            int mark = mark();
+            while (true) {
+                session.checkDeadline();
+                long waitedMillis =
+                        TimeUnit.NANOSECONDS.toMillis(node.environment().nanoTime() - startNanos);
+                if (session.lockTimeoutMillis() > 0 && waitedMillis >= session.lockTimeoutMillis()) {
+                    throw timedOut();
+                }
+                // Transactions that always overlap leave no gap, so the time in the queue grows with the wait.
+                int queueMillis = Math.clamp(waitedMillis / 100, MIN_QUEUE_MILLIS, MAX_QUEUE_MILLIS);
+                if (acquireIfSoon(item, queueMillis)) {
+                    return;
+                }
+                releaseTo(mark, 0);
+                boolean _ = acquireIfSoon(observer, 4 * queueMillis);
+                releaseTo(mark, 0);
+            }
+        });
     }
 
     void withdraw(LockItem item) {
@@ -386,6 +422,10 @@ final class LockOwner {
             }
         }
         isLocal = false;
+    }
+
+    private static SqlException timedOut() {
+        return new SqlException(SqlState.LOCK_NOT_AVAILABLE, "canceling statement due to lock timeout");
     }
 
     private static SqlException lost() {

@@ -68,6 +68,15 @@ public final class TransactionLocks {
         return !items.isEmpty();
     }
 
+    /** Locks a table in a gap between its writers, which continue meanwhile. */
+    public void lockTableInGap(OnTable table) {
+        LockItem item = item(table);
+        int harmless = item(new OnTable(table.table(), TableLockMode.SHARE_UPDATE_EXCLUSIVE))
+                .modes();
+        owner.acquireInGap(item, new LockItem(item.resource(), harmless, item.conflicts(), /* isFair= */ false));
+        owner.relyOnLocks();
+    }
+
     public boolean holds(OnTable table) {
         return owner.holds(item(table));
     }

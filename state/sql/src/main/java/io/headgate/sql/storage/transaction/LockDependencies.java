@@ -1,6 +1,8 @@
 package io.headgate.sql.storage.transaction;
 
+import io.headgate.store.Bytes;
 import io.headgate.store.KeyRange;
+import io.headgate.store.KeyValue;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -74,7 +76,7 @@ final class LockDependencies {
             if (since < latest.revision() && !isUnchanged(group, latest)) {
                 for (Entry entry : group) {
                     if (group.size() == 1 || !isUnchanged(List.of(entry), latest)) {
-                        recheck(entry);
+                        recheck(entry, latest);
                     }
                 }
             }
@@ -94,11 +96,22 @@ final class LockDependencies {
         return reader.isUnchanged(ranges, group.getFirst().since, latest.revision());
     }
 
-    private static void recheck(Entry entry) {
-        if (entry.recheck == null) {
+    private void recheck(Entry entry, StoreView latest) {
+        if (entry.recheck != null) {
+            entry.recheck.run();
+        } else if (!isSameVersion(entry, latest)) {
+            // This throws a more exact error if the range counts as changed only because of a compaction.
+            List<KeyValue> _ = reader.read(entry.since, entry.range, 1);
             throw StoreErrors.conflict();
         }
-        entry.recheck.run();
+    }
+
+    /** After a compaction the store cannot vouch for a range, but a row still has the revision that wrote it. */
+    private boolean isSameVersion(Entry entry, StoreView latest) {
+        Bytes key = entry.range.from();
+        KeyValue stored =
+                entry.range.isPoint() && latest.overlayOf(key) == null ? reader.read(latest.revision(), key) : null;
+        return stored != null && stored.modRevision() <= entry.since;
     }
 
     int mark() {

@@ -61,6 +61,7 @@ public final class TransactionKeys {
     private int settled;
 
     private boolean hasRead;
+    private boolean recordsDependencies = true;
 
     /** A state of the writes and of the dependencies that locks have added. */
     public record Mark(int command, int lockedRows, int movedRows, int dependencies) {}
@@ -200,8 +201,22 @@ public final class TransactionKeys {
         return scanned;
     }
 
+    /** Runs reads that the commit does not depend on, at any level. */
+    public void withoutDependencies(Runnable reads) {
+        recordsDependencies = false;
+        try {
+            reads.run();
+        } finally {
+            recordsDependencies = true;
+        }
+    }
+
+    public boolean recordsDependencies() {
+        return recordsDependencies;
+    }
+
     private void recordRead(KeyRange range) {
-        if (isShared(range.from())) {
+        if (recordsDependencies && isShared(range.from())) {
             hasRead = true;
             snapshot().recordRead(range);
         }
@@ -298,7 +313,7 @@ public final class TransactionKeys {
 
     /** Makes the commit fail, at every level, if another transaction changes a range first. */
     public void dependOn(KeyRange range) {
-        if (isShared(range.from())) {
+        if (recordsDependencies && isShared(range.from())) {
             snapshot().dependOn(range, /* isPermanent= */ false);
         }
     }
