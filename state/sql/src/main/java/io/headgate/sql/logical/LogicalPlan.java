@@ -192,7 +192,7 @@ public sealed interface LogicalPlan {
      *
      * @param isOptional whether a row that has been deleted continues as nulls, as the target of {@code MERGE} does
      * @param newKeys the new values of unique columns in an update. A row in which one differs is locked as for a
-     *     deletion at once: an upgrade would be in a deadlock with a holder of {@code KEY SHARE} that updates the row.
+     *     deletion at once: an upgrade would deadlock with a holder of {@code KEY SHARE} that updates the row.
      */
     record LockTarget(
             Scan scan, RowLockMode mode, SqlQuery.LockWait waitPolicy, boolean isOptional, List<Assignment> newKeys) {

@@ -180,7 +180,7 @@ public final class TableLocker implements TableDirectory {
         return false;
     }
 
-    /** Adds the writes that make two holders of one exclusive table lock conflict, although neither changes the table. */
+    /** Adds the writes that make two holders of an exclusive table lock conflict, even if neither changes it. */
     void addMutexWrites(Map<Bytes, Bytes> writes) {
         if (!mutexes.isEmpty()
                 && keys().isChanged()

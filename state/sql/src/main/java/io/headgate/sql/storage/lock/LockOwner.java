@@ -292,14 +292,28 @@ final class LockOwner {
 
     /** Calls the table that has this owner. An owner without locks uses the node's table if the store has none. */
     private LockReply call(LockCall call) {
-        return session.whileWaiting(() -> StoreErrors.translating(() -> {
-            LockReply reply = node.call(call, isLocal);
-            if (reply instanceof LockReply.Unsupported && held.isEmpty()) {
-                isLocal = true;
-                return node.call(call, isLocal);
+        // Giving up the processor for a method call would put a lock's holder behind all other statements.
+        return call.waitMillis() == 0 && node.respondsAtOnce()
+                ? callNow(call)
+                : session.whileWaiting(() -> callNow(call));
+    }
+
+    private LockReply callNow(LockCall call) {
+        long startNanos = node.environment().nanoTime();
+        try {
+            return StoreErrors.translating(() -> {
+                LockReply reply = node.call(call, isLocal);
+                if (reply instanceof LockReply.Unsupported && held.isEmpty()) {
+                    isLocal = true;
+                    return node.call(call, isLocal);
+                }
+                return reply;
+            });
+        } finally {
+            if (call.waitMillis() == 0) {
+                node.recordResponseTime(node.environment().nanoTime() - startNanos);
             }
-            return reply;
-        }));
+        }
     }
 
     private int granted(List<LockItem> items, long grantRevision) {

@@ -61,7 +61,7 @@ final class LockResources {
     }
 
     static byte kind(Bytes resource) {
-        return resource.toArray()[0];
+        return resource.at(0);
     }
 
     static LockType type(Bytes resource) {

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeLocks implements AutoCloseable {
     private static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    private static final long ROUND_TRIP_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
     private static final long REPORT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final LongAdder waits = new LongAdder();
@@ -41,6 +42,9 @@ public final class NodeLocks implements AutoCloseable {
     private volatile @Nullable Thread keepAlive;
 
     private volatile boolean isClosed;
+
+    /** Whether the last call that does not wait for a lock was too quick for a round trip. Written by any session. */
+    private volatile boolean respondsAtOnce;
 
     /** Keeps listings from revealing the keys of rows. Guarded by this; null until the first listing. */
     private @Nullable Long salt;
@@ -99,6 +103,17 @@ public final class NodeLocks implements AutoCloseable {
             salt = environment.secureRandom().nextLong();
         }
         return salt;
+    }
+
+    /** Returns whether the lock table seems to be in this process, as it is on the store's leader. */
+    boolean respondsAtOnce() {
+        return respondsAtOnce;
+    }
+
+    void recordResponseTime(long nanos) {
+        if (respondsAtOnce != (nanos < ROUND_TRIP_NANOS)) {
+            respondsAtOnce = nanos < ROUND_TRIP_NANOS;
+        }
     }
 
     void countWait() {
