@@ -101,7 +101,11 @@ public final class LockCodec {
         write(sink, entry.blockers(), id -> sink.signed(id));
     }
 
-    /** @throws CodecException if the bytes are not exactly one call within the limits of {@link LockCall} */
+    /**
+     * Decodes a call.
+     *
+     * @throws CodecException if the bytes are not exactly one call within the limits of {@link LockCall}
+     */
     public static LockCall decodeCall(ByteBuffer bytes) {
         CodecInput source = CodecInput.of(bytes);
         int kind = source.octet();
@@ -124,7 +128,11 @@ public final class LockCodec {
         return call;
     }
 
-    /** @throws CodecException if the bytes are not exactly one reply */
+    /**
+     * Decodes a reply.
+     *
+     * @throws CodecException if the bytes are not exactly one reply
+     */
     public static LockReply decodeReply(ByteBuffer bytes) {
         CodecInput source = CodecInput.of(bytes);
         int kind = source.octet();
