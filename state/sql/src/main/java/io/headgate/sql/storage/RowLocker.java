@@ -405,6 +405,13 @@ public final class RowLocker {
         return outcome instanceof Outcome.Current ? change.outcome(table) : outcome;
     }
 
+    /** Declares that a row that was locked for a change stays as it is, so an insert of its keys need not wait. */
+    public void leaveUnchanged(TableDefinition table, Bytes id) {
+        if (isReadCommitted() && transaction.isShared(table) && !keys.isWritten(id)) {
+            locks.markUnchanged(table.oid(), id);
+        }
+    }
+
     /** Locks a row that the latest view has, and returns false if it has changed meanwhile. */
     boolean lockIfCurrent(TableDefinition table, Bytes id, RowLockMode mode) {
         return lock(table, List.of(id), mode, LockWait.WAIT, TransactionKeys.LATEST)

@@ -203,6 +203,11 @@ public final class TableWriter implements AutoCloseable {
         return checks.complete(values);
     }
 
+    /** Declares that a row that {@link #findConflict} has locked is not going to be updated. */
+    public void leaveUnchanged(Bytes rowId) {
+        locker.leaveUnchanged(table, rowId);
+    }
+
     /** Sends the last step of a bulk load. */
     @Override
     public void close() {

@@ -150,7 +150,16 @@ public record LockOperator(Operator input, List<LockOperator.Target> targets, Li
                 replace(target, outcome instanceof RowLocker.Outcome.Updated(var stored) ? stored : null, row);
             }
         }
-        return row == null ? read : recheck(read, row, execution);
+        if (row == null) {
+            return read;
+        }
+        Target first = targets.getFirst();
+        Object id = row[first.rowId()];
+        @Nullable Object[] result = recheck(read, row, execution);
+        if (first.mode().isChange() && id instanceof byte[] key && (result == null || result[first.rowId()] == null)) {
+            execution.query().transaction().rows().leaveUnchanged(first.table(), Bytes.wrap(key));
+        }
+        return result;
     }
 
     private static void replace(Target target, @Nullable StoredRow stored, @Nullable Object[] row) {

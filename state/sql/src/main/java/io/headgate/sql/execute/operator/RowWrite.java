@@ -56,6 +56,7 @@ public interface RowWrite {
         }
         @Nullable Object[] both = Rows.concat(existing.values(), proposed);
         if (!action.condition().test(both, execution)) {
+            writer.leaveUnchanged(existing.id());
             return null;
         }
         both = Rows.concat(both, Evaluator.all(action.shared().toArray(Evaluator[]::new), both, execution));

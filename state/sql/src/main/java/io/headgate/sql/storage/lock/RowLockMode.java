@@ -89,6 +89,11 @@ public enum RowLockMode {
         return shown;
     }
 
+    /** Returns the part of a lock that marks its row as changed. */
+    static LockItem changeMark(Bytes resource) {
+        return new LockItem(resource, WRITTEN, AWAITS_WRITER, /* isFair= */ false);
+    }
+
     static LockItem awaitingWriter(Bytes resource) {
         return new LockItem(resource, AWAITS_WRITER, WRITTEN, /* isFair= */ false);
     }

@@ -141,6 +141,14 @@ public final class TransactionLocks {
         owner.release(List.of(row.item()), 0);
     }
 
+    /** Keeps a row locked, but ends the waits of {@link #awaitWriters} for it. */
+    public void markUnchanged(int table, Bytes key) {
+        LockItem mark = RowLockMode.changeMark(LockResources.row(table, key));
+        if (owner.holds(mark)) {
+            owner.release(List.of(mark), 0);
+        }
+    }
+
     /** Waits for the transactions that have changed some keys of a table, but not for those that only locked them. */
     public void awaitWriters(int table, List<Bytes> keys) {
         var items = new ArrayList<LockItem>();
