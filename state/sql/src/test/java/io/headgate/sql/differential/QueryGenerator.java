@@ -179,7 +179,14 @@ final class QueryGenerator {
                 "sum(%s)",
                 "min(%s)");
         String byPeers = dice.pick("rank()", "dense_rank()", "count(%s)", "sum(%s)", "max(%s)");
-        return byRow.replace("%s", column(own)) + over(own, all, "ROWS") + ", " + byPeers.replace("%s", column(own))
+        String call = byRow.replace("%s", column(own));
+        String window = over(own, all, "ROWS");
+        if (call.contains("_value") && window.contains("BETWEEN 1 FOLLOWING")) {
+            // Such a frame lacks the current row, so both exclude the same rows. With TIES, PostgreSQL 15 returns null
+            // if the frame begins with a peer, although an aggregate over the same frame finds the later rows.
+            window = window.replace("EXCLUDE TIES", "EXCLUDE GROUP");
+        }
+        return call + window + ", " + byPeers.replace("%s", column(own))
                 + over(own, order(List.of(column(own))), dice.pick("RANGE", "GROUPS"));
     }
 
