@@ -112,9 +112,11 @@ class MigrationConcurrencyTest {
         var random = new Random(1);
         AtomicInteger inserts = repeat(i -> inserter.run("insert into t (id, u) values ($1, $1)", ROWS + 1 + i));
         AtomicInteger updates = repeat(_ -> {
+            // In the other order, the two rows could be in a deadlock with a backfill, as they could in PostgreSQL.
+            int first = 1 + random.nextInt(50);
             updater.run("begin");
-            updater.run("update t set n = n + 1 where id = $1", 1 + random.nextInt(100));
-            updater.run("update t set n = n + 1 where id = $1", 1 + random.nextInt(100));
+            updater.run("update t set n = n + 1 where id = $1", first);
+            updater.run("update t set n = n + 1 where id = $1", first + random.nextInt(50));
             updater.run("commit");
         });
         client.run("set default_transaction_isolation = '" + level + "'");
