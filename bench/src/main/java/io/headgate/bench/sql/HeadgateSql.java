@@ -109,7 +109,7 @@ record HeadgateSql(HeadgateBuild headgate) implements SqlSubject {
 
     @Override
     public int warmUpSeconds() {
-        return 15;
+        return 40;
     }
 
     @Override
