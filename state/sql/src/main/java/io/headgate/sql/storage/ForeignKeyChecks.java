@@ -33,6 +33,7 @@ public final class ForeignKeyChecks {
 
     private final QueryContext context;
     private final RowLocker locker;
+    private final LockRequests requests;
     private final TransactionKeys keys;
     private final TableDefinition child;
     private final TableDefinition parent;
@@ -53,6 +54,7 @@ public final class ForeignKeyChecks {
         this.key = key;
         keys = context.transaction().keys();
         locker = context.transaction().rows();
+        requests = context.transaction().requests();
         parent = context.catalog().table(key.parent());
         childTypes = ReferenceValues.types(child, key.columns());
         parentTypes = ReferenceValues.types(parent, key.parentColumns());
@@ -104,7 +106,7 @@ public final class ForeignKeyChecks {
             return;
         }
         var isRepeated = new AtomicBoolean();
-        locker.requestReferenced(parent, id, key.oid(), () -> {
+        requests.requestReferenced(parent, id, key.oid(), () -> {
             if (isRepeated.get()) {
                 return;
             }
@@ -113,7 +115,7 @@ public final class ForeignKeyChecks {
                 requireNoChild(values);
             } else if (!now.equals(id) && !keys.isWritten(now)) {
                 // The referenced values are now in a row with another primary key, which is not locked yet.
-                locker.repeat(() -> checkReferencing(values));
+                requests.repeat(() -> checkReferencing(values));
                 isRepeated.set(true);
             }
         });
@@ -150,7 +152,7 @@ public final class ForeignKeyChecks {
         TableElement.Action action = after == null ? key.onDelete() : key.onUpdate();
         if (locker.isReadCommitted()) {
             // The lock on the referenced row waits for the transactions that are adding references to it.
-            locker.acquireRequested();
+            requests.acquireRequested();
         }
         boolean isViolated = switch (action) {
             case RESTRICT -> hasChild(wanted);
@@ -164,7 +166,7 @@ public final class ForeignKeyChecks {
         if (isViolated) {
             throw ConstraintErrors.stillReferenced(context, child, key, parent, before);
         }
-        locker.dependOn(child, children.range(wanted), () -> {
+        requests.dependOn(child, children.range(wanted), () -> {
             if (!parents.exists(before) && children.exists(wanted)) {
                 throw StoreErrors.conflict();
             }

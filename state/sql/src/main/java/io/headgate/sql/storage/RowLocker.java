@@ -16,7 +16,6 @@ import io.headgate.store.Bytes;
 import io.headgate.store.KeyRange;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -32,9 +31,8 @@ import org.jspecify.annotations.Nullable;
  * Locks rows and unique keys for one session's transaction, and finds out what their previous holders have changed.
  * Confined to the session's thread.
  *
- * <p>A lock may be a round trip to another site. So a lock whose outcome the statement does not need is only
- * {@linkplain #request requested}, and all requests are acquired together at the end of the statement. Rows that {@code
- * READ COMMITTED} must evaluate again, and those of a locking clause, are {@linkplain #lock locked} a batch at a time.
+ * <p>Rows that {@code READ COMMITTED} must evaluate again, and those of a locking clause, are {@linkplain #lock locked}
+ * a batch at a time. Locks whose outcome the statement does not need go through {@link LockRequests}.
  */
 public final class RowLocker {
     /** The state of a row after an attempt to lock it. */
@@ -56,9 +54,6 @@ public final class RowLocker {
         record Updated(StoredRow row) implements Outcome {}
     }
 
-    /** @param ifTaken the error if another transaction has inserted this key; null unless it is a new key */
-    private record Request(TableDefinition table, @Nullable Supplier<SqlException> ifTaken) {}
-
     /** The key and value that other transactions have given a row. The value is null if they have deleted it. */
     private record Change(Bytes key, @Nullable Bytes value) {
         boolean isAt(Bytes id) {
@@ -72,26 +67,18 @@ public final class RowLocker {
         }
     }
 
-    /** The use of a row by a foreign key. */
-    private record Reference(int constraint, Bytes row) {}
-
     private final SessionTransaction transaction;
     private final TransactionKeys keys;
     private final TransactionLocks locks;
     private final TableLocker tables;
     private final LockEscalation escalation;
-    private Map<OnRow, Request> requests = new LinkedHashMap<>();
-    private Set<Reference> references = new HashSet<>();
 
-    /** The checks to repeat because they have locked the wrong row; null unless new locks are being verified. */
-    private @Nullable List<Runnable> repeats;
-
-    RowLocker(SessionTransaction transaction, TransactionKeys keys, TransactionLocks locks, TableLocker tables) {
+    RowLocker(SessionTransaction transaction, LockEscalation escalation) {
         this.transaction = transaction;
-        this.keys = keys;
-        this.locks = locks;
-        this.tables = tables;
-        escalation = new LockEscalation(transaction, keys, locks, tables);
+        this.escalation = escalation;
+        keys = transaction.keys();
+        locks = transaction.locks();
+        tables = transaction.tables();
     }
 
     /** Returns whether a statement continues with the newest version of a row that it has waited for. */
@@ -103,65 +90,6 @@ public final class RowLocker {
         return escalation.needsRowLocks(table, mode);
     }
 
-    /** Locks a row or an index entry by the end of the statement. */
-    void request(TableDefinition table, Bytes key, RowLockMode mode) {
-        if (needsLocks(table, mode)) {
-            add(table, new OnRow(table.oid(), key, mode), null);
-        }
-    }
-
-    /** Locks a unique key that is unused in the latest view, and fails if another transaction inserts it first. */
-    void requestNew(TableDefinition table, Bytes key, Supplier<SqlException> ifTaken) {
-        if (needsLocks(table, RowLockMode.WRITE) && !keys.isWritten(key)) {
-            recheckOnChange(KeyRange.of(key), () -> {
-                if (committedValue(key) != null) {
-                    throw ifTaken.get();
-                }
-            });
-            add(table, new OnRow(table.oid(), key, RowLockMode.WRITE), ifTaken);
-        }
-    }
-
-    /** Registers a new row of a table without a primary key, which needs no lock of its own. */
-    void requestNumbered(TableDefinition table, Bytes key) {
-        if (needsLocks(table, RowLockMode.WRITE)) {
-            if (isReadCommitted()) {
-                keys.dependOn(KeyRange.of(key));
-            }
-            add(table, new OnRow(table.oid(), /* key= */ null, RowLockMode.WRITE), null);
-        }
-    }
-
-    /** Keeps a referenced row from being deleted. {@code recheck} throws unless the reference is still valid. */
-    void requestReferenced(TableDefinition table, Bytes key, int constraint, Runnable recheck) {
-        if (needsLocks(table, RowLockMode.KEY_SHARE)
-                && !keys.isWritten(key)
-                && references.add(new Reference(constraint, key))) {
-            recheckOnChange(KeyRange.of(key), recheck);
-            add(table, new OnRow(table.oid(), key, RowLockMode.KEY_SHARE), null);
-        }
-    }
-
-    private void add(TableDefinition table, OnRow row, @Nullable Supplier<SqlException> ifTaken) {
-        if (!locks.holds(row) && requests.putIfAbsent(row, new Request(table, ifTaken)) == null) {
-            escalation.count(table, row.mode(), 1);
-        }
-    }
-
-    /** At {@code READ COMMITTED}, makes a change of a range run a check, which throws if the change matters. */
-    void dependOn(TableDefinition table, KeyRange range, Runnable recheck) {
-        if (isReadCommitted() && needsLocks(table, RowLockMode.SHARE)) {
-            recheckOnChange(range, recheck);
-            escalation.count(table, RowLockMode.SHARE, 1);
-        }
-    }
-
-    private void recheckOnChange(KeyRange range, Runnable recheck) {
-        if (isReadCommitted()) {
-            keys.committed().recheckOnChange(range, keys.committed().viewOf(TransactionKeys.LATEST), recheck);
-        }
-    }
-
     /** Returns the committed value of a key in the latest view, whatever this transaction has written. */
     @Nullable
     Bytes committedValue(Bytes key) {
@@ -169,79 +97,8 @@ public final class RowLocker {
         return committed.get(committed.viewOf(TransactionKeys.LATEST), key);
     }
 
-    /** Acquires the requested locks, and fails if their previous holders have made the statement's changes invalid. */
-    void acquireRequested() {
-        if (requests.isEmpty()) {
-            return;
-        }
-        if (!isReadCommitted() && transaction.mayRestart()) {
-            protectBackfill();
-        }
-        Map<OnRow, Request> all = requests;
-        requests = new LinkedHashMap<>();
-        all.entrySet()
-                .removeIf(each ->
-                        !needsLocks(each.getValue().table(), each.getKey().mode()));
-        var byTable = new LinkedHashMap<Integer, List<OnRow>>();
-        all.keySet()
-                .forEach(row -> byTable.computeIfAbsent(row.table(), _ -> new ArrayList<>())
-                        .add(row));
-        for (List<OnRow> rows : byTable.values()) {
-            TableDefinition table =
-                    Objects.requireNonNull(all.get(rows.getFirst())).table();
-            RowLockMode strongest = rows.stream()
-                    .map(OnRow::mode)
-                    .max(Comparator.naturalOrder())
-                    .orElseThrow();
-            acquire(table, rows, strongest);
-            StoreView view = tables.afterGrant(table, strongest);
-            if (!isReadCommitted() && view.revision() > keys.revision()) {
-                checkUnchanged(
-                        rows, view, row -> Objects.requireNonNull(all.get(row)).ifTaken());
-            }
-        }
-        if (isReadCommitted()) {
-            verifyNew();
-        }
-    }
-
-    private void verifyNew() {
-        var checks = new ArrayList<Runnable>();
-        repeats = checks;
-        try {
-            keys.committed().verifyNew();
-        } finally {
-            repeats = null;
-        }
-        checks.forEach(Runnable::run);
-        acquireRequested();
-    }
-
-    /**
-     * Lets a recheck run a check again that requests other locks.
-     *
-     * @throws SqlException if it is too late for that, because the recheck follows the loss of a lock
-     */
-    void repeat(Runnable check) {
-        if (repeats == null) {
-            throw StoreErrors.conflict();
-        }
-        repeats.add(check);
-    }
-
-    private void protectBackfill() {
-        var changed = new LinkedHashMap<TableDefinition, Integer>();
-        if (requests.size() >= LockEscalation.BACKFILL_ROWS) {
-            requests.forEach((row, request) -> {
-                if (request.ifTaken() == null && row.mode() != RowLockMode.KEY_SHARE) {
-                    changed.merge(request.table(), 1, Integer::sum);
-                }
-            });
-        }
-        escalation.protectBackfill(changed, requests.keySet());
-    }
-
-    private void acquire(TableDefinition table, List<OnRow> rows, RowLockMode strongest) {
+    /** Locks rows, or all rows of the table if the lock table has no room for them. */
+    void acquire(TableDefinition table, List<OnRow> rows, RowLockMode strongest) {
         try {
             locks.lockRows(rows);
         } catch (SqlException failed) {
@@ -253,8 +110,7 @@ public final class RowLocker {
     }
 
     /** Fails a transaction with one snapshot if rows that it has locked have changed since. */
-    private void checkUnchanged(
-            List<OnRow> rows, StoreView view, Function<OnRow, @Nullable Supplier<SqlException>> ifTaken) {
+    void checkUnchanged(List<OnRow> rows, StoreView view, Function<OnRow, @Nullable Supplier<SqlException>> ifTaken) {
         CommittedKeys committed = keys.committed();
         List<Bytes> named =
                 rows.stream().map(OnRow::key).filter(Objects::nonNull).toList();
@@ -444,20 +300,5 @@ public final class RowLocker {
         acquire(table, added, RowLockMode.WRITE, LockWait.WAIT);
         tables.afterGrant(table, RowLockMode.WRITE);
         return () -> added.forEach(locks::unlock);
-    }
-
-    /** Forgets the requests of a statement that has failed, and the references that a rollback may have undone. */
-    void undo() {
-        if (!requests.isEmpty()) {
-            requests = new LinkedHashMap<>();
-        }
-        if (!references.isEmpty()) {
-            references = new HashSet<>();
-        }
-    }
-
-    void end() {
-        undo();
-        escalation.end();
     }
 }

@@ -18,8 +18,6 @@ import java.util.List;
  * that it finds unfinished. Confined to the session's thread.
  */
 final class SessionJobs {
-    /** The time that a step of an index build gives the writers of its table to finish. */
-    private static final int HOLD_UP_MILLIS = 50;
 
     private final SqlStorage storage;
     private final SessionHooks hooks;
@@ -119,7 +117,7 @@ final class SessionJobs {
         @Override
         public void beforeRetry() {
             isHoldingUp = true;
-            ignoringLoss(() -> locks.holdUpWriters(table, HOLD_UP_MILLIS));
+            ignoringLoss(() -> locks.holdUpWriters(table));
         }
 
         @Override

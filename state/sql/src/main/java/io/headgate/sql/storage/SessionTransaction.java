@@ -47,7 +47,9 @@ public final class SessionTransaction implements AutoCloseable {
     private final RowNumbers rowNumbers;
     private final TransactionLocks locks;
     private final TableLocker tables;
+    private final LockEscalation escalation;
     private final RowLocker rows;
+    private final LockRequests requests;
     private final SessionJobs jobs;
 
     /** The start of the running statement, if it may be started again. */
@@ -95,7 +97,9 @@ public final class SessionTransaction implements AutoCloseable {
         catalog = new SessionCatalog(storage);
         tables = new TableLocker(this, storage, catalog, locks, hooks);
         keys = new TransactionKeys(hooks, tables, storage.temporarySpace());
-        rows = new RowLocker(this, keys, locks, tables);
+        escalation = new LockEscalation(this, keys, locks, tables);
+        rows = new RowLocker(this, escalation);
+        requests = new LockRequests(this, escalation);
         sequences = new SessionSequences(storage, keys, catalog, hooks);
         jobs = new SessionJobs(storage, hooks, locks);
         rowNumbers = new RowNumbers(storage.environment());
@@ -334,9 +338,9 @@ public final class SessionTransaction implements AutoCloseable {
 
     /** Runs the statement's foreign key actions and the checks that are not deferred. */
     public void endCommand(QueryContext context) {
-        rows.acquireRequested();
+        requests.acquireRequested();
         constraints.runImmediate(context);
-        rows.acquireRequested();
+        requests.acquireRequested();
         forbidRestart();
         catalog.finishChange(keys);
     }
@@ -352,7 +356,7 @@ public final class SessionTransaction implements AutoCloseable {
     }
 
     private void undoChanges(Savepoint savepoint) {
-        rows.undo();
+        requests.undo();
         keys.undoTo(savepoint.keys);
         catalog.restore(savepoint.catalog);
         constraints.restore(savepoint.constraints);
@@ -400,7 +404,7 @@ public final class SessionTransaction implements AutoCloseable {
         }
         forbidRestart();
         constraints.runAll(context);
-        rows.acquireRequested();
+        requests.acquireRequested();
         List<Overlay> overlays = keys.completeOverlays(
                 catalog.isStoredChanged() ? sequences.createdValues().size() : 0);
         return overlays.isEmpty()
@@ -446,7 +450,8 @@ public final class SessionTransaction implements AutoCloseable {
 
     private void forgetTransaction() {
         restartPoint = null;
-        rows.end();
+        requests.undo();
+        escalation.end();
         keys.end();
         catalog.end();
         sequences.ended();
@@ -482,6 +487,10 @@ public final class SessionTransaction implements AutoCloseable {
 
     TransactionKeys keys() {
         return keys;
+    }
+
+    LockRequests requests() {
+        return requests;
     }
 
     SessionSequences sequences() {

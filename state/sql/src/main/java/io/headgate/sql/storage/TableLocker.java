@@ -44,8 +44,6 @@ import org.jspecify.annotations.Nullable;
  * each table whose definition it changes, which makes it wait for the table's writers.
  */
 public final class TableLocker implements TableDirectory {
-    /** The time that a commit gives other writers of a table to finish. */
-    private static final int HOLD_UP_MILLIS = 50;
 
     private final SessionTransaction transaction;
     private final SqlStorage storage;
@@ -445,7 +443,7 @@ public final class TableLocker implements TableDirectory {
 
     @Override
     public void holdUpWriters(Bytes key) {
-        tableOf(StoreKeys.storageNumber(key)).ifPresent(table -> locks.holdUpWriters(table.oid(), HOLD_UP_MILLIS));
+        tableOf(StoreKeys.storageNumber(key)).ifPresent(table -> locks.holdUpWriters(table.oid()));
     }
 
     @Override

@@ -28,6 +28,7 @@ public final class TableWriter implements AutoCloseable {
     private final RowCodec codec;
     private final RowChecks checks;
     private final RowLocker locker;
+    private final LockRequests requests;
     private boolean mayStage;
 
     private TableDefinition table;
@@ -44,6 +45,7 @@ public final class TableWriter implements AutoCloseable {
         this.mayStage = mayStage;
         keys = context.transaction().keys();
         locker = context.transaction().rows();
+        requests = context.transaction().requests();
         codec = new RowCodec(table.columns());
         checks = new RowChecks(context, table);
         rows = StorageId.of(table);
@@ -107,7 +109,7 @@ public final class TableWriter implements AutoCloseable {
         }
         @Nullable Object[] row = checks.complete(newRow);
         List<IndexEntries.@Nullable Entry> before = storedEntries(rowId, oldRow);
-        locker.request(table, rowId, changesKey(oldRow, row) ? RowLockMode.DELETE : RowLockMode.WRITE);
+        requests.request(table, rowId, changesKey(oldRow, row) ? RowLockMode.DELETE : RowLockMode.WRITE);
         Bytes key = rowId;
         if (primary != null
                 && !primary.layout()
@@ -153,7 +155,7 @@ public final class TableWriter implements AutoCloseable {
             return false;
         }
         List<IndexEntries.@Nullable Entry> before = storedEntries(rowId, oldRow);
-        locker.request(table, rowId, RowLockMode.DELETE);
+        requests.request(table, rowId, RowLockMode.DELETE);
         keys.put(rowId, null);
         for (int i = 0; i < secondary.size(); i++) {
             remove(secondary.get(i), before.get(i));
@@ -229,7 +231,7 @@ public final class TableWriter implements AutoCloseable {
             long number = context.transaction().rowNumbers().next();
             Bytes key = rowKey(number);
             if (staged != null ? !staged.hasKey(key) : keys.reserve(new KeyRange(key, rowKey(number + 1)))) {
-                locker.requestNumbered(table, key);
+                requests.requestNumbered(table, key);
                 return key;
             }
         }
@@ -293,7 +295,7 @@ public final class TableWriter implements AutoCloseable {
         }
         if (entry.isWholeKey()) {
             // An insert of the same key waits for this lock.
-            locker.request(table, entry.key(), RowLockMode.WRITE);
+            requests.request(table, entry.key(), RowLockMode.WRITE);
         }
         keys.put(entry.key(), null);
     }

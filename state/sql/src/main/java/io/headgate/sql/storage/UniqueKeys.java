@@ -30,12 +30,14 @@ final class UniqueKeys {
     private final TableDefinition table;
     private final TransactionKeys keys;
     private final RowLocker locker;
+    private final LockRequests requests;
 
     UniqueKeys(QueryContext context, TableDefinition table) {
         this.context = context;
         this.table = table;
         keys = context.transaction().keys();
         locker = context.transaction().rows();
+        requests = context.transaction().requests();
     }
 
     /** Reserves a key that is about to be written, or throws if a row has it. */
@@ -45,7 +47,7 @@ final class UniqueKeys {
         if (!key.index().layout().isExact()) {
             checkAtMost(0, key.index().index(), key.values());
         } else if (keys.isUnused(key.encoded()) || becomesUnused(key)) {
-            locker.requestNew(table, key.encoded(), duplicate);
+            requests.requestNew(table, key.encoded(), duplicate);
         } else {
             throw duplicate.get();
         }
@@ -54,7 +56,7 @@ final class UniqueKeys {
     private boolean becomesUnused(Key key) {
         if (locker.isReadCommitted()) {
             // PostgreSQL would have waited for these locks by now, and their holders may yet free the key.
-            locker.acquireRequested();
+            requests.acquireRequested();
         }
         return settledOwner(key) == null;
     }
@@ -75,7 +77,7 @@ final class UniqueKeys {
             }
         }
         check.accept(count);
-        locker.dependOn(table, finder.range(values), () -> check.accept(1));
+        requests.dependOn(table, finder.range(values), () -> check.accept(1));
     }
 
     /** Returns the key of the row that has one of some unique keys. If there is none, they are locked for an insert. */
@@ -85,9 +87,9 @@ final class UniqueKeys {
             Bytes id = firstOwner(wanted, this::owner);
             if (id == null) {
                 // Without this, a concurrent insert would be reported as a duplicate key.
-                wanted.forEach(key -> locker.request(table, key.encoded(), RowLockMode.WRITE));
+                wanted.forEach(key -> requests.request(table, key.encoded(), RowLockMode.WRITE));
             } else if (locksRow) {
-                locker.request(table, id, RowLockMode.WRITE);
+                requests.request(table, id, RowLockMode.WRITE);
             }
             return id;
         }
@@ -151,7 +153,7 @@ final class UniqueKeys {
         Predicate<@Nullable Bytes> isOther = stored -> stored != null && !stored.equals(entry.value());
         if (locker.isReadCommitted()) {
             boolean wasOther = isOther.test(locker.committedValue(entry.key()));
-            locker.dependOn(table, range, () -> {
+            requests.dependOn(table, range, () -> {
                 if (isOther.test(locker.committedValue(entry.key())) != wasOther) {
                     throw StoreErrors.conflict();
                 }

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionLocks {
     private static final LockItem CATALOG = TableLockMode.EXCLUSIVE.on(LockResources.CATALOG);
 
+    /** The time that {@link #holdUpWriters} gives the present writers of a table to finish. */
+    private static final int HOLD_UP_MILLIS = 50;
+
     private final LockOwner owner;
 
     /** A lock on a table. */
@@ -182,8 +185,8 @@ public final class TransactionLocks {
     }
 
     /** Makes new writers of a table wait until this transaction ends, and gives the present ones a moment to finish. */
-    public void holdUpWriters(int table, int waitMillis) {
-        boolean _ = owner.acquireIfSoon(allRows(table, RowLockMode.SHARE), waitMillis);
+    public void holdUpWriters(int table) {
+        boolean _ = owner.acquireIfSoon(allRows(table, RowLockMode.SHARE), HOLD_UP_MILLIS);
     }
 
     /** Keeps a lock on all rows even after a rollback to a savepoint. */
