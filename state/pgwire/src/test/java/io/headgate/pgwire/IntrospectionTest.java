@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs psql, pg_dump and pgJDBC against the same schema in Headgate and in PostgreSQL, and compares their output. */
 @Tag("system-sql")
@@ -123,6 +124,29 @@ final class IntrospectionTest {
 
         headgate.psql(postgres.run("", "pg_dump", "--clean", "--if-exists"));
         assertThat(headgate.psql(CONTENTS)).isEqualTo(contents);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void pgRestoreLoadsLargeTablesInParallel(@TempDir Path directory) throws Exception {
+        var script = new StringBuilder();
+        var contents = new StringBuilder("SELECT indexdef FROM pg_indexes WHERE schemaname = 'public' ORDER BY 1;\n");
+        for (String table : List.of("a", "b", "c", "d")) {
+            script.append("""
+                    CREATE TABLE # (id int PRIMARY KEY, parent int REFERENCES a, note text);
+                    CREATE INDEX ON # (note);
+                    INSERT INTO # SELECT i, i, md5(i::text) FROM generate_series(1, 20000) i;
+                    """.replace("#", table));
+            contents.append("SELECT count(*), sum(parent), max(note) FROM " + table + ";\n");
+        }
+        postgres.psql(script.toString());
+        String dump = directory.resolve("dump").toString();
+        postgres.run("", "pg_dump", "--format=custom", "--file=" + dump);
+
+        String database = inHeadgate.environment().get("PGDATABASE");
+        headgate.run("", "pg_restore", "--jobs=4", "--no-owner", "--dbname=" + database, dump);
+
+        assertThat(headgate.psql(contents.toString())).isEqualTo(postgres.psql(contents.toString()));
     }
 
     /** Compares streams, for which a failure shows only the lines that differ. */

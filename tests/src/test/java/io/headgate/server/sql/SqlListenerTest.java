@@ -20,6 +20,9 @@ import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -135,5 +138,17 @@ final class SqlListenerTest {
                         .err())
                 .contains("authentication failed for user \"eve\"");
         assertThat(ask(address, "ada", "-c", "select 1").err()).contains("a client certificate for this name");
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void aClientThatIdlesInATransactionDoesNotHoldUpALongDrain() throws Exception {
+        String url = "jdbc:postgresql://" + answer(" }\n") + "/headgate?user=ada";
+        try (Connection client = DriverManager.getConnection(url);
+                Statement statement = client.createStatement()) {
+            statement.execute("begin");
+
+            assertThat(place.drain(Duration.ofDays(1))).isFalse();
+        }
     }
 }

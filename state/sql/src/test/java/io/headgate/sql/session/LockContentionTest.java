@@ -3,7 +3,9 @@ package io.headgate.sql.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.sql.error.SqlState;
+import io.headgate.sql.storage.format.StoreKeys;
 import io.headgate.store.Bytes;
+import io.headgate.store.KeyRange;
 import io.headgate.store.LockCall;
 import io.headgate.store.LockReply;
 import io.headgate.store.Store;
@@ -200,5 +202,34 @@ final class LockContentionTest {
         client.run("commit");
 
         assertThat(client.run("select v from parent where id = 1")).containsExactly("7");
+    }
+
+    @Test
+    void aConcurrentIndexBuildEndsItsWaitAtTheLockTimeout() {
+        TestDatabase.Client migration = database.client();
+        client.run("begin");
+        client.run("update parent set v = 1 where id = 1");
+        migration.run("set lock_timeout = '50ms'");
+
+        assertThat(migration.failure("create index concurrently built on parent (v)"))
+                .isEqualTo(SqlState.LOCK_NOT_AVAILABLE);
+
+        migration.run("update parent set v = 1 where id = 2");
+        client.run("commit");
+        migration.run("create index concurrently built on parent (v)");
+    }
+
+    @Test
+    void droppingATableRemovesTheKeyOfItsLock() {
+        var lockKeys = new KeyRange(StoreKeys.tableLock(0), StoreKeys.tableLock(Integer.MAX_VALUE));
+        client.run("begin");
+        client.run("lock table child");
+        client.run("update parent set v = 1 where id = 1");
+        client.run("commit");
+        assertThat(database.store().range(lockKeys, 0)).hasSize(1);
+
+        client.run("drop table child");
+
+        assertThat(database.store().range(lockKeys, 0)).isEmpty();
     }
 }
