@@ -21,6 +21,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -37,7 +38,7 @@ class LockOwnerTest {
     private final Semaphore keepAliveRounds = new Semaphore(0);
     private volatile LockService table = new LockService(() -> 0);
     private volatile Consumer<LockCall> beforeCall = _ -> {};
-    private volatile long nowNanos;
+    private final AtomicLong nowNanos = new AtomicLong();
     private Runnable beforePoll = () -> {};
     private int processorReleases;
 
@@ -57,7 +58,7 @@ class LockOwnerTest {
     private final class SteppedEnvironment implements SqlEnvironment {
         @Override
         public long nanoTime() {
-            return nowNanos;
+            return nowNanos.get();
         }
 
         @Override
@@ -179,7 +180,7 @@ class LockOwnerTest {
         one.lockTables(List.of(SECOND));
         assertThat(processorReleases).isZero();
 
-        beforeCall = _ -> nowNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(1);
+        beforeCall = _ -> nowNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(1));
         one.lockCatalog();
         one.end(0);
         assertThat(processorReleases).isOne();
