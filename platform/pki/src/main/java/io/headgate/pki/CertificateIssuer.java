@@ -36,6 +36,7 @@ public final class CertificateIssuer {
     /** RFC 5280, appendix A.1: of a common name. */
     private static final int MAX_NAME = 64;
 
+    private static final String COMMON_NAME = "2.5.4.3";
     private static final int CERT_AND_CRL_SIGN = 0x06;
     private static final int DIGITAL_SIGNATURE = 0x80;
 
@@ -57,10 +58,7 @@ public final class CertificateIssuer {
     public static CertificateIssuer create(String name, KeyPair pair, Instant from, Duration life)
             throws GeneralSecurityException {
         byte[] subject = name(name);
-        List<byte[]> extensions = List.of(
-                extension("2.5.29.19", /* isCritical= */ true, DerEncoder.sequence(DerEncoder.yes())),
-                extension("2.5.29.15", /* isCritical= */ true, DerEncoder.bits(1, new byte[] {CERT_AND_CRL_SIGN})),
-                keyName(pair.getPublic()));
+        List<byte[]> extensions = authorityExtensions(pair.getPublic());
         X509Certificate its =
                 certificate(subject, subject, pair.getPublic(), validity(from, life), extensions, pair.getPrivate());
         return new CertificateIssuer(CertifiedKey.of(pair.getPrivate(), List.of(its)));
@@ -121,7 +119,7 @@ public final class CertificateIssuer {
             throws GeneralSecurityException {
         KeyPair pair = pair();
         byte[] purposes = DerEncoder.sequence(SERVER_AUTH, CLIENT_AUTH);
-        X509Certificate its = certify(name, hosts, pair.getPublic(), purposes, validity(from, life));
+        X509Certificate its = certify(name(name), hosts, pair.getPublic(), purposes, validity(from, life));
         return CertifiedKey.of(pair.getPrivate(), List.of(its));
     }
 
@@ -132,22 +130,63 @@ public final class CertificateIssuer {
      */
     public X509Certificate certifyServer(String host, PublicKey key, Instant from, Duration life)
             throws GeneralSecurityException {
-        return certify(host, List.of(host), key, DerEncoder.sequence(SERVER_AUTH), validity(from, life));
+        return certify(name(host), List.of(host), key, DerEncoder.sequence(SERVER_AUTH), validity(from, life));
     }
 
-    private X509Certificate certify(String name, List<String> hosts, PublicKey key, byte[] purposes, byte[] validity)
+    /**
+     * Certifies an existing key for TLS clients, and also for servers if it has hosts.
+     *
+     * @param unit the organizational unit of the subject
+     */
+    public X509Certificate certifyMachine(
+            String name, String unit, List<String> hosts, PublicKey key, Instant from, Duration life)
             throws GeneralSecurityException {
+        byte[] purposes =
+                hosts.isEmpty() ? DerEncoder.sequence(CLIENT_AUTH) : DerEncoder.sequence(SERVER_AUTH, CLIENT_AUTH);
+        byte[] subject = DerEncoder.sequence(attribute("2.5.4.11", unit), attribute(COMMON_NAME, name));
+        return certify(subject, hosts, key, purposes, validity(from, life));
+    }
+
+    /** Certifies another CA, so that clients that trust only this one accept its certificates. */
+    public X509Certificate crossSign(X509Certificate other) throws GeneralSecurityException {
+        List<byte[]> extensions = new ArrayList<>(authorityExtensions(other.getPublicKey()));
+        extensions.add(signerName());
+        Instant from = other.getNotBefore().toInstant();
+        return certificate(
+                own.leaf().getSubjectX500Principal().getEncoded(),
+                other.getSubjectX500Principal().getEncoded(),
+                other.getPublicKey(),
+                validity(from, Duration.between(from, other.getNotAfter().toInstant())),
+                extensions,
+                own.privateKey());
+    }
+
+    private static List<byte[]> authorityExtensions(PublicKey key) throws GeneralSecurityException {
+        return List.of(
+                extension("2.5.29.19", /* isCritical= */ true, DerEncoder.sequence(DerEncoder.yes())),
+                extension("2.5.29.15", /* isCritical= */ true, DerEncoder.bits(1, new byte[] {CERT_AND_CRL_SIGN})),
+                keyName(key));
+    }
+
+    private byte[] signerName() throws GeneralSecurityException {
         byte[] signer =
                 DerEncoder.sequence(DerEncoder.of(0x80, digest(own.leaf().getPublicKey())));
-        List<byte[]> extensions = List.of(
-                extension(
-                        "2.5.29.15", /* isCritical= */ true, DerEncoder.bits(7, new byte[] {(byte) DIGITAL_SIGNATURE})),
-                extension("2.5.29.37", /* isCritical= */ false, purposes),
-                hosts(hosts),
-                keyName(key),
-                extension("2.5.29.35", /* isCritical= */ false, signer));
+        return extension("2.5.29.35", /* isCritical= */ false, signer);
+    }
+
+    private X509Certificate certify(byte[] subject, List<String> hosts, PublicKey key, byte[] purposes, byte[] validity)
+            throws GeneralSecurityException {
+        List<byte[]> extensions = new ArrayList<>();
+        extensions.add(extension(
+                "2.5.29.15", /* isCritical= */ true, DerEncoder.bits(7, new byte[] {(byte) DIGITAL_SIGNATURE})));
+        extensions.add(extension("2.5.29.37", /* isCritical= */ false, purposes));
+        if (!hosts.isEmpty()) {
+            extensions.add(hosts(hosts));
+        }
+        extensions.add(keyName(key));
+        extensions.add(signerName());
         byte[] issuer = own.leaf().getSubjectX500Principal().getEncoded();
-        return certificate(issuer, name(name), key, validity, extensions, own.privateKey());
+        return certificate(issuer, subject, key, validity, extensions, own.privateKey());
     }
 
     private static KeyPair pair() throws GeneralSecurityException {
@@ -178,8 +217,11 @@ public final class CertificateIssuer {
 
     private static byte[] name(String commonName) {
         String name = commonName.length() > MAX_NAME ? commonName.substring(0, MAX_NAME) : commonName;
-        return DerEncoder.sequence(
-                DerEncoder.of(0x31, DerEncoder.sequence(DerEncoder.identifier("2.5.4.3"), DerEncoder.text(name))));
+        return DerEncoder.sequence(attribute(COMMON_NAME, name));
+    }
+
+    private static byte[] attribute(String identifier, String value) {
+        return DerEncoder.of(0x31, DerEncoder.sequence(DerEncoder.identifier(identifier), DerEncoder.text(value)));
     }
 
     private static byte[] hosts(List<String> hosts) {

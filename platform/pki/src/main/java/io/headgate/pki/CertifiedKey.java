@@ -147,6 +147,11 @@ public final class CertifiedKey extends X509ExtendedKeyManager {
 
     /** The chain as a PEM file has it, the key's own certificate first. */
     public String certificatesPem() throws CertificateEncodingException {
+        return pem(chain);
+    }
+
+    /** Returns certificates in PEM. */
+    public static String pem(List<X509Certificate> chain) throws CertificateEncodingException {
         var text = new StringBuilder();
         for (X509Certificate certificate : chain) {
             text.append(pem("CERTIFICATE", certificate.getEncoded()));
