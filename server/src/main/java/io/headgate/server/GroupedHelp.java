@@ -18,25 +18,25 @@ final class GroupedHelp extends Help {
     /** {@code MainTest} checks that this lists every command, and that the help fits a terminal of 80 by 24. */
     private static final String COMMANDS = """
             Get started:
-              run                     Serve a configuration file
-              check                   Validate configuration files
-              import                  Translate an nginx, HAProxy or Caddy configuration
-              status                  Show the status of a running node
-              demo                    Watch a site fail and recover, on this machine
+              run                      Serve a configuration file
+              check                    Validate configuration files
+              import                   Translate an nginx, HAProxy or Caddy configuration
+              status                   Show the status of a running node
+              demo                     Watch a site fail and recover, on this machine
             Configure a cluster:
-              apply, diff, get, wait  Change, compare, print or wait for the configuration
-              history, why, rollback  List, explain or undo changes
-              nodes, context          List the nodes; select a cluster
-              certs, token, secret    Manage certificates, admin tokens, the nodes' secret
+              apply, diff, get, wait   Change, compare, print or wait for the configuration
+              history, why, rollback   List, explain or undo changes
+              cluster, nodes, context  Create a cluster; list its nodes; select one
+              certs, token, secret     Manage certificates, admin tokens, the nodes' secret
             Manage traffic and data:
-              dns, limit, l4          Inspect DNS steering, rate limits, kernel forwarding
-              scale, delivery         Manage autoscaling and event delivery
-              store, sql              Run or query the etcd-compatible store; run SQL
+              dns, limit, l4           Inspect DNS steering, rate limits, kernel forwarding
+              scale, delivery          Manage autoscaling and event delivery
+              store, sql               Run or query the etcd-compatible store; run SQL
             Upgrade and fail over:
-              handover                Replace a running process without downtime
-              drain, undrain          Move clients off a site or an endpoint, and back
-              drill, canary           Rehearse and run failovers; measure RTO and RPO
-              coordination            List how each operation behaves in a partition
+              handover                 Replace a running process without downtime
+              drain, undrain           Move clients off a site or an endpoint, and back
+              drill, canary            Rehearse and run failovers; measure RTO and RPO
+              coordination             List how each operation behaves in a partition
             More: help COMMAND, version, completion
             """;
 

@@ -4,6 +4,7 @@ import static java.util.Map.entry;
 
 import io.headgate.cli.CommandSpecs;
 import io.headgate.cli.ContextCommand;
+import io.headgate.cli.cluster.ClusterCommand;
 import io.headgate.cli.config.ApplyCommand;
 import io.headgate.cli.config.CheckCommand;
 import io.headgate.cli.config.ConfigDiffCommand;
@@ -53,6 +54,7 @@ public final class Main {
             entry("canary", () -> new CommandLine(new CanaryCommand())),
             entry("certs", () -> new CommandLine(new CertsCommand())),
             entry("check", () -> new CommandLine(new CheckCommand())),
+            entry("cluster", () -> new CommandLine(new ClusterCommand())),
             entry("completion", () -> new CommandLine(new CompletionCommand())),
             entry("context", () -> new CommandLine(new ContextCommand())),
             entry("coordination", () -> new CommandLine(new CoordinationCommand())),

@@ -14,6 +14,13 @@ import org.junit.jupiter.api.Test;
 class SecurityPageTest {
     /** The test class and method of each guarantee, by its first words. */
     private static final Map<String, String> TESTS = Map.ofEntries(
+            entry("A join token", "EnrolmentStateTest aTokenNeedsItsSecretAndExpires"),
+            entry("A joining machine", "ClusterEnrolmentTest tokensAndRolesLimitWhatAMachineMayDoUntilItIsRemoved"),
+            entry("A plain node cannot", "ClusterEnrolmentTest tokensAndRolesLimitWhatAMachineMayDoUntilItIsRemoved"),
+            entry("A removed machine", "ClusterEnrolmentTest tokensAndRolesLimitWhatAMachineMayDoUntilItIsRemoved"),
+            entry("Only members and witnesses can open", "EnrolmentStateTest onlyAMembersKeyOpensTheCa"),
+            entry("Only their certificates", "EnrolmentStateTest onlyACurrentMemberCanBeAPeerOrAServer"),
+            entry("An enrolled machine", "EnrolmentStateTest aCertificateForAnotherKeyIdentifiesNoMachine"),
             entry("Every admin API path", "ConfigApiTest whoMayNotIsToldWhatItTakesAndNothingChanges"),
             entry("Without `admin.tokens`, the", "NodeAdminTest onlyReadingIsAllowed"),
             entry("Without `admin.tokens`, web", "NodeAdminTest aHostThatIsNotLoopbackByItselfIsRefused"),

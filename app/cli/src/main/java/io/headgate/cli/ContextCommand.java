@@ -24,7 +24,7 @@ public final class ContextCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     /** Reads the current user's store contexts. */
-    static StoreContexts own() {
+    public static StoreContexts own() {
         return StoreContexts.read(StoreContexts.place(System.getenv(), System.getProperty("user.home", "")));
     }
 

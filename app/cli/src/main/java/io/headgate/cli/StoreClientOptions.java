@@ -15,6 +15,9 @@ import io.headgate.member.QuorumDiagnosis;
 import io.headgate.member.StoreConnectionSettings;
 import io.headgate.member.StoreEndpoint;
 import io.headgate.member.StoreText;
+import io.headgate.member.enrolment.EnrolmentRejected;
+import io.headgate.member.enrolment.MachineCredentials;
+import io.headgate.member.enrolment.MachineRenewal;
 import io.headgate.store.AbortedException;
 import io.headgate.store.Bytes;
 import io.headgate.store.RefusedException;
@@ -280,9 +283,22 @@ public final class StoreClientOptions {
         if (known == null) {
             checkOptions();
             known = found();
+            MachineCredentials credentials = known.credentials();
+            if (credentials != null) {
+                renew(credentials);
+                known = found();
+            }
             access = known;
         }
         return known;
+    }
+
+    private void renew(MachineCredentials credentials) {
+        try {
+            MachineRenewal.renewIfDue(credentials);
+        } catch (EnrolmentRejected rejected) {
+            warn(String.valueOf(rejected.getMessage()));
+        }
     }
 
     private StoreConnectionSettings found() {

@@ -48,6 +48,10 @@ public record StoreContexts(
         SortedMap<String, List<String>> unusable) {
     private static final Pattern CURRENT = Pattern.compile("(?m)^current:.*$");
 
+    /** The key {@code contexts} in block style, up to its first entry, whose indentation is the group. */
+    private static final Pattern CONTEXTS =
+            Pattern.compile("(?m)^contexts: *(?:#.*)?\\R(?: *(?:#.*)?\\R)*( +)(?=[^\\s#{])");
+
     public StoreContexts {
         stores = Collections.unmodifiableSortedMap(new TreeMap<>(stores));
         unusable = Collections.unmodifiableSortedMap(new TreeMap<>(unusable));
@@ -141,5 +145,31 @@ public record StoreContexts(
         String line = "current: " + name;
         Matcher before = CURRENT.matcher(text);
         DurableFiles.replaceTarget(file, before.find() ? before.replaceFirst(line) : line + "\n" + text);
+    }
+
+    /**
+     * Adds a context unless it exists, and makes it the current one if there is none. The file's other lines stay.
+     *
+     * @param store its settings, as one line of YAML
+     */
+    public void add(String name, String store) throws IOException {
+        if (stores.containsKey(name) || unusable.containsKey(name)) {
+            return;
+        }
+        String text = Files.exists(file) ? TextFile.read(file) : "";
+        Matcher list = CONTEXTS.matcher(text);
+        String entry = name + ": " + store + "\n";
+        if (list.find()) {
+            text = text.substring(0, list.end()) + entry + list.group(1) + text.substring(list.end());
+        } else if (!text.contains("contexts")) {
+            text += (text.isEmpty() || text.endsWith("\n") ? "" : "\n") + "contexts:\n  " + entry;
+        } else {
+            throw new IOException(
+                    file + ": cannot add a context to a list in this style. Add it yourself: " + entry.strip());
+        }
+        DurableFiles.replaceTarget(file, text);
+        if (current == null) {
+            read(file).use(name);
+        }
     }
 }

@@ -6,6 +6,7 @@ import io.headgate.etcd.EtcdLogin;
 import io.headgate.etcd.EtcdStore;
 import io.headgate.etcd.RemoteEventStore;
 import io.headgate.fleet.store.StoreAddress;
+import io.headgate.member.enrolment.MachineCredentials;
 import io.headgate.pki.CertificateText;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.store.auth.AuthPrincipal;
@@ -43,6 +44,11 @@ public record StoreConnectionSettings(
     /** Returns these settings with another login. */
     public StoreConnectionSettings withLogin(@Nullable EtcdLogin other) {
         return new StoreConnectionSettings(endpoints, tls, other);
+    }
+
+    /** Returns the credentials from {@code headgate cluster init} or {@code join}, or null for any others. */
+    public @Nullable MachineCredentials credentials() {
+        return tls == null ? null : MachineCredentials.of(tls.certificate());
     }
 
     /** Whether TLS is spoken with all of them. */

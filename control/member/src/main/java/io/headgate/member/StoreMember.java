@@ -8,6 +8,8 @@ import io.headgate.etcd.EtcdServerSettings;
 import io.headgate.etcd.EtcdServerTls;
 import io.headgate.events.EventStore;
 import io.headgate.events.member.MemberEventStore;
+import io.headgate.member.enrolment.EnrolmentService;
+import io.headgate.member.enrolment.MachineCredentials;
 import io.headgate.pki.FileReloader;
 import io.headgate.proxy.io.FileDescriptorGuard;
 import io.headgate.replica.MemberIdentity;
@@ -27,12 +29,15 @@ import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,6 +81,7 @@ public final class StoreMember implements AutoCloseable {
     private final @Nullable FileReloader<PeerTls> peerTls;
     private final Settings settings;
     private final DrainableEventStore events;
+    private final @Nullable EnrolmentService enrolment;
 
     private StoreMember(
             Settings settings,
@@ -84,7 +90,9 @@ public final class StoreMember implements AutoCloseable {
             FileDisk disk,
             RunningMember member,
             EtcdServer server,
-            @Nullable FileReloader<PeerTls> peerTls) {
+            @Nullable FileReloader<PeerTls> peerTls,
+            @Nullable EnrolmentService enrolment) {
+        this.enrolment = enrolment;
         this.settings = settings;
         this.group = group;
         this.loop = loop;
@@ -110,8 +118,13 @@ public final class StoreMember implements AutoCloseable {
         @Nullable FileDisk disk = null;
         @Nullable RunningMember member = null;
         @Nullable FileReloader<PeerTls> peerTls = null;
+        EtcdServerTls clientTls = settings.clientTls();
+        MachineCredentials credentials = clientTls == null ? null : MachineCredentials.of(clientTls.certificate());
+        var gate = new AtomicReference<@Nullable EnrolmentService>();
+        Predicate<X509Certificate> admission =
+                credentials == null ? null : peer -> EnrolmentService.admitsPeer(gate.get(), peer);
         try {
-            peerTls = settings.peerTls() == null ? null : settings.peerTls().betweenMembers();
+            peerTls = settings.peerTls() == null ? null : settings.peerTls().betweenMembers(admission);
             disk = FileDisk.open(settings.folder(), loop);
             member = RunningMember.start(
                             loop,
@@ -130,17 +143,25 @@ public final class StoreMember implements AutoCloseable {
                     .withProblem(() -> betweenMembers == null ? null : betweenMembers.problem());
             // A member that cannot open the next file of its log takes no more writes.
             clients = clients.withMaxConnections(Math.min(clients.maxConnections(), FileDescriptorGuard.allowed() / 2));
+            EnrolmentService enrolment = credentials == null
+                    ? null
+                    : new EnrolmentService(member, settings.identity().self().name(), credentials);
+            gate.set(enrolment);
             EtcdServer server = EtcdServer.start(
                     member,
                     settings.clientTls() == null ? clients : clients.withTls(settings.clientTls()),
                     group,
-                    sockets.serverChannel());
+                    sockets.serverChannel(),
+                    enrolment);
+            if (enrolment != null) {
+                enrolment.start(server);
+            }
             // A removed member can no longer serve its clients.
             var _ = member.leaving()
                     .thenRunAsync(
                             server::dismissClients,
                             task -> Thread.ofVirtual().name("store-dismiss").start(task));
-            var started = new StoreMember(settings, group, loop, disk, member, server, peerTls);
+            var started = new StoreMember(settings, group, loop, disk, member, server, peerTls, enrolment);
             server.serveMetrics(new EtcdMetrics(started));
             started.warnOfReducedCache();
             return started;
@@ -225,6 +246,11 @@ public final class StoreMember implements AutoCloseable {
         return disk.syncTimes();
     }
 
+    /** Returns the service that enrols machines, or null if the certificates are managed by hand. */
+    public @Nullable EnrolmentService enrolment() {
+        return enrolment;
+    }
+
     public EtcdServer server() {
         return server;
     }
@@ -260,6 +286,9 @@ public final class StoreMember implements AutoCloseable {
         // Without a quorum the requests would only time out.
         CompletableFuture<Void> drained = events.drain().completeOnTimeout(null, DRAIN_SECONDS, TimeUnit.SECONDS);
         server.close();
+        if (enrolment != null) {
+            enrolment.close();
+        }
         drained.join();
         member.close();
         end(group, loop, disk, peerTls);

@@ -16,6 +16,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,7 +81,7 @@ public record TlsFiles(
      *
      * @throws IOException naming the file that is unreadable or invalid
      */
-    FileReloader<PeerTls> betweenMembers() throws IOException {
+    FileReloader<PeerTls> betweenMembers(@Nullable Predicate<X509Certificate> admission) throws IOException {
         Path signing = authority;
         Path shown = certificate;
         if (signing == null || shown == null) {
@@ -97,7 +98,8 @@ public record TlsFiles(
                     SslContextBuilder.forServer(certified)
                             .trustManager(trusted)
                             .clientAuth(ClientAuth.REQUIRE)
-                            .build());
+                            .build(),
+                    admission);
         });
     }
 }

@@ -28,16 +28,20 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
     private final EtcdClientConnections connections;
     private final GrpcPortHttpService http;
     private final @Nullable ClientCertificateNames certificates;
+    private final @Nullable ClientGate gate;
 
     /**
      * @param http serves the requests that are not gRPC
      * @param certificates null if client certificates do not name users
+     * @param gate null if TLS alone admits clients
      */
     ConnectionAcceptor(
             @Nullable Supplier<SslContext> tls,
             EtcdClientConnections connections,
             GrpcPortHttpService http,
-            @Nullable ClientCertificateNames certificates) {
+            @Nullable ClientCertificateNames certificates,
+            @Nullable ClientGate gate) {
+        this.gate = gate;
         this.tls = tls;
         this.connections = connections;
         this.http = http;
@@ -67,6 +71,9 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
             connection.pipeline().addLast(handler);
             if (certificates != null) {
                 certificates.track(connection, handler);
+            }
+            if (gate != null) {
+                connection.pipeline().addLast(new ClientGateHandler(gate, handler));
             }
         }
         connection.pipeline().addLast(new GrpcProtocolDetector(http));

@@ -3,6 +3,7 @@ package io.headgate.etcd;
 import io.headgate.grpcjson.GrpcPortHttp1Handler;
 import io.netty.channel.Channel;
 import java.net.SocketAddress;
+import java.security.cert.X509Certificate;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -47,6 +48,17 @@ final class EtcdClientConnections {
     void disconnect(SocketAddress client) {
         for (Channel connection : all) {
             if (client.equals(connection.remoteAddress())) {
+                GrpcProtocolDetector.end(connection);
+            }
+        }
+    }
+
+    /** Ends the connections whose certificates a gate no longer admits. */
+    void disconnectRejected(ClientGate gate) {
+        for (Channel connection : all) {
+            X509Certificate certificate =
+                    connection.attr(ClientGateHandler.CERTIFICATE).get();
+            if (certificate != null && !gate.admits(certificate)) {
                 GrpcProtocolDetector.end(connection);
             }
         }

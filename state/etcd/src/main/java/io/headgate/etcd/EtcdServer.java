@@ -21,6 +21,7 @@ import io.headgate.store.Member;
 import io.headgate.store.ResponseAllowance;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
+import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
@@ -114,7 +115,7 @@ public final class EtcdServer implements AutoCloseable {
     static EtcdServer start(
             Member member, EtcdServerSettings settings, ResponseMemoryBudget room, ResponseMemoryBudget largeReads)
             throws IOException {
-        return start(member, settings, new EtcdEventLoops(settings.eventLoops()), room, largeReads);
+        return start(member, settings, new EtcdEventLoops(settings.eventLoops()), room, largeReads, /* gate= */ null);
     }
 
     /**
@@ -130,12 +131,24 @@ public final class EtcdServer implements AutoCloseable {
             EventLoopGroup group,
             Class<? extends ServerChannel> serverChannel)
             throws IOException {
+        return start(member, settings, group, serverChannel, /* gate= */ null);
+    }
+
+    /** Starts a server whose TLS clients must also pass a gate, unless that is null. Not a stable API. */
+    public static EtcdServer start(
+            Member member,
+            EtcdServerSettings settings,
+            EventLoopGroup group,
+            Class<? extends ServerChannel> serverChannel,
+            @Nullable ClientGate gate)
+            throws IOException {
         return start(
                 member,
                 settings,
                 new EtcdEventLoops(group, serverChannel, /* isOwn= */ false),
                 new ResponseMemoryBudget(mostAnswerBytes()),
-                largeReadBudget());
+                largeReadBudget(),
+                gate);
     }
 
     private static ResponseMemoryBudget largeReadBudget() {
@@ -154,11 +167,14 @@ public final class EtcdServer implements AutoCloseable {
             EtcdServerSettings settings,
             EtcdEventLoops loops,
             ResponseMemoryBudget room,
-            ResponseMemoryBudget largeReads)
+            ResponseMemoryBudget largeReads,
+            @Nullable ClientGate gate)
             throws IOException {
         FileReloader<SslContext> tls;
         try {
-            tls = settings.tls() == null ? null : settings.tls().renewed();
+            tls = settings.tls() == null
+                    ? null
+                    : settings.tls().renewed(gate == null ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL);
         } catch (IOException | RuntimeException failed) {
             loops.close();
             throw failed;
@@ -210,7 +226,7 @@ public final class EtcdServer implements AutoCloseable {
                             ServerInterceptors.intercept(parts.health.getHealthService(), parts.auth))
                     .addService(ServerInterceptors.intercept(ProtoReflectionServiceV1.newInstance(), parts.auth))
                     .channelFactory(new ConnectionAcceptor(
-                                    tls, connections, http, settings.hasOwnClientCa() ? certificates : null)
+                                    tls, connections, http, settings.hasOwnClientCa() ? certificates : null, gate)
                             .of(loops.serverChannel()))
                     .bossEventLoopGroup(loops.group())
                     .workerEventLoopGroup(loops.group())
@@ -280,6 +296,11 @@ public final class EtcdServer implements AutoCloseable {
                 .map(service -> ServerInterceptors.intercept(service, parts.auth, parts.leaderWatch))
                 .map(parts.calls::count)
                 .toList();
+    }
+
+    /** Ends the connections that the server's gate no longer admits. Not a stable API. */
+    public void disconnectRejected(ClientGate gate) {
+        parts.connections.disconnectRejected(gate);
     }
 
     /** Serves {@code /metrics} from this source; until this is called, the path is not found. */

@@ -29,16 +29,16 @@ public record EtcdServerTls(
      *
      * @throws IOException naming the file that cannot be used
      */
-    FileReloader<SslContext> renewed() throws IOException {
+    FileReloader<SslContext> renewed(ClientAuth clientAuth) throws IOException {
         Path trusted = clientAuthority == null ? null : TrustedCas.file(clientAuthority);
-        return FileReloader.of(Arrays.asList(certificate, key, trusted), this::context);
+        return FileReloader.of(Arrays.asList(certificate, key, trusted), () -> context(clientAuth));
     }
 
     /**
      * Offers HTTP/1.1 too, after HTTP/2: gRPC clients speak the one, an operator may ask for the other. What it is in
      * the end the {@link GrpcProtocolDetector} say.
      */
-    private SslContext context() throws IOException {
+    private SslContext context(ClientAuth clientAuth) throws IOException {
         SslContextBuilder builder = GrpcSslContexts.configure(
                         SslContextBuilder.forServer(CertifiedKey.read(certificate, key)))
                 .applicationProtocolConfig(new ApplicationProtocolConfig(
@@ -49,7 +49,7 @@ public record EtcdServerTls(
                         ApplicationProtocolNames.HTTP_1_1));
         if (clientAuthority != null) {
             builder.trustManager(TrustedCas.read(clientAuthority).certificates())
-                    .clientAuth(ClientAuth.REQUIRE);
+                    .clientAuth(clientAuth);
         }
         return builder.build();
     }

@@ -209,8 +209,8 @@ class ConnectionAcceptorTest {
     @Test
     void whoHasSaidNothingIsClosedAndWhoSpeaksHttp2IsNot() {
         var connections = new EtcdClientConnections(/* most= */ 2);
-        var listening = new EmbeddedChannel(
-                new ConnectionAcceptor(/* tls= */ null, connections, GrpcPortExchange::loop, /* certificates= */ null));
+        var listening = new EmbeddedChannel(new ConnectionAcceptor(
+                /* tls= */ null, connections, GrpcPortExchange::loop, /* certificates= */ null, /* gate= */ null));
         var silent = new EmbeddedChannel();
         var speaking = new EmbeddedChannel();
         listening.writeInbound(silent, speaking);
@@ -226,8 +226,8 @@ class ConnectionAcceptorTest {
     @Test
     void whoIsDisconnectedGoesAloneAndFromOneAddress() {
         var connections = new EtcdClientConnections(/* most= */ 2);
-        var listening = new EmbeddedChannel(
-                new ConnectionAcceptor(/* tls= */ null, connections, GrpcPortExchange::loop, /* certificates= */ null));
+        var listening = new EmbeddedChannel(new ConnectionAcceptor(
+                /* tls= */ null, connections, GrpcPortExchange::loop, /* certificates= */ null, /* gate= */ null));
         var slow = new EmbeddedChannel();
         listening.writeInbound(slow);
         connections.disconnect(InetSocketAddress.createUnresolved("another", 1));

@@ -37,6 +37,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -74,6 +75,8 @@ final class PeerNetwork implements AutoCloseable {
      * between retransmissions, so a partition would outlast its cause.
      */
     private static final int SILENCE_SECONDS = 5;
+
+    private static final String NOT_ADMITTED = "its certificate is not a member's, or that member was removed";
 
     private final EventLoop loop;
     /** The template for outgoing handshakes. Its disk id is set before the first connection. */
@@ -495,6 +498,9 @@ final class PeerNetwork implements AutoCloseable {
             if (problem.isEmpty()) {
                 problem = certificateMismatch(context.pipeline().get(SslHandler.class), peers.get(other.from()));
             }
+            if (problem.isEmpty() && !isAdmitted(context)) {
+                problem = NOT_ADMITTED;
+            }
             if (problem.isEmpty() && other.format() > ClusterFormats.NEWEST) {
                 problem = ClusterFormats.tooOld(other.format(), ClusterFormats.NEWEST);
                 receiver.tooOld(problem);
@@ -506,6 +512,30 @@ final class PeerNetwork implements AutoCloseable {
             from = other.from();
             inbound.put(from, context.channel());
             context.channel().closeFuture().addListener(done -> inbound.remove(from, context.channel()));
+            if (tls.get().admission() != null) {
+                Future<?> checks = loop.scheduleWithFixedDelay(() -> recheckAdmission(context), 1, 1, TimeUnit.SECONDS);
+                context.channel().closeFuture().addListener(done -> checks.cancel(/* mayInterruptIfRunning= */ false));
+            }
+        }
+
+        private void recheckAdmission(ChannelHandlerContext context) {
+            if (!isAdmitted(context)) {
+                reject(context, NOT_ADMITTED);
+            }
+        }
+
+        private boolean isAdmitted(ChannelHandlerContext context) {
+            Predicate<X509Certificate> admission = tls.get().admission();
+            SslHandler handler = context.pipeline().get(SslHandler.class);
+            try {
+                return admission == null
+                        || (handler != null
+                                && handler.engine().getSession().getPeerCertificates()[0]
+                                        instanceof X509Certificate x509
+                                && admission.test(x509));
+            } catch (SSLPeerUnverifiedException _) {
+                return false;
+            }
         }
 
         /**

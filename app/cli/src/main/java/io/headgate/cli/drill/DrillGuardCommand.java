@@ -6,6 +6,7 @@ import io.headgate.failover.DataStoreException;
 import io.headgate.failover.DataStoreSpec;
 import io.headgate.failover.PostgresServerSpec;
 import io.headgate.failover.fencing.PostgresFencingAgent;
+import io.headgate.member.enrolment.MachineRenewal;
 import io.headgate.process.Signals;
 import io.headgate.store.Store;
 import java.time.Duration;
@@ -86,7 +87,7 @@ final class DrillGuardCommand implements Callable<Integer> {
         Thread guard = Thread.currentThread();
         Signals.on("TERM", guard::interrupt);
         Signals.on("INT", guard::interrupt);
-        try {
+        try (var _ = MachineRenewal.start(client.access().credentials())) {
             PostgresFencingAgent.run(name, site, guarded.server(), guarded.lease(), store, client::warn);
         } catch (InterruptedException _) {
             // It was told to end, and has.

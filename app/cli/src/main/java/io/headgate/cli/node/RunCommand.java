@@ -17,6 +17,7 @@ import io.headgate.handover.SystemdNotifier;
 import io.headgate.kubernetes.node.KubernetesSettings;
 import io.headgate.member.MemberAdmin;
 import io.headgate.member.StoreMember;
+import io.headgate.member.enrolment.MachineRenewal;
 import io.headgate.node.ConfigProblemLogger;
 import io.headgate.node.NodeRuntime;
 import io.headgate.node.WitnessNode;
@@ -223,7 +224,10 @@ public final class RunCommand {
 
     private int run(NodeRuntime.Settings settings, @Nullable NodeConfigWatcher own, GracefulShutdown end)
             throws InterruptedException {
-        try (EmbeddedMember member = own == null ? null : member(own.atStart(), settings.data())) {
+        try (EmbeddedMember member = own == null ? null : member(own.atStart(), settings.data());
+                var _ = own == null || member != null
+                        ? null
+                        : MachineRenewal.start(own.atStart().store().credentials())) {
             return own != null && member != null && !own.atStart().isEdge()
                     ? keepStore(settings.file(), own, member, end)
                     : new NodeRuntime(settings, own, member, orders, end, manager, events).run();

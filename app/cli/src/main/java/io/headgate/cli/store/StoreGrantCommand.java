@@ -9,6 +9,7 @@ import io.headgate.etcd.EtcdAuthMethods;
 import io.headgate.etcd.EtcdAuthProto.AuthRoleAddRequest;
 import io.headgate.etcd.EtcdAuthProto.AuthRoleGrantPermissionRequest;
 import io.headgate.member.StoreText;
+import io.headgate.member.enrolment.AccessProfile;
 import io.headgate.store.Bytes;
 import io.headgate.store.KeyRange;
 import io.headgate.telemetry.TextTable;

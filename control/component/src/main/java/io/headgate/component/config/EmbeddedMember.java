@@ -6,6 +6,7 @@ import static java.util.Map.entry;
 import io.headgate.configuration.read.BoundAddresses;
 import io.headgate.member.StoreMember;
 import io.headgate.member.StoreText;
+import io.headgate.member.enrolment.EnrolmentService;
 import io.headgate.store.MemberStatus;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
@@ -60,6 +61,10 @@ public final class EmbeddedMember implements AutoCloseable {
         }
         StoreMember opened = its.start(name, data, this::end);
         member = opened;
+        EnrolmentService enrolment = opened.enrolment();
+        if (enrolment != null) {
+            enrolment.auditTo(line -> events.publish(NodeEvent.Kind.AUDIT, line));
+        }
         events.publish(
                 NodeEvent.Kind.STORE,
                 "member " + name + " serves the store's clients on "

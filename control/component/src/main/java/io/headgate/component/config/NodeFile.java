@@ -38,6 +38,7 @@ import io.headgate.member.MemberValues;
 import io.headgate.member.StoreConnectionSettings;
 import io.headgate.member.StoreEndpoint;
 import io.headgate.member.TlsFiles;
+import io.headgate.member.enrolment.MachineCredentials;
 import io.headgate.pki.PemFile;
 import io.headgate.pki.TrustedCas;
 import io.headgate.replica.HistoryRetention;
@@ -367,14 +368,29 @@ public record NodeFile(
             if (member != null && !section.has("endpoints")) {
                 return login == null ? member.access() : member.access().withLogin(login);
             }
-            List<StoreEndpoint> endpoints = section.require("endpoints", Reader::endpoints);
             TlsFiles files = files(section);
+            List<StoreEndpoint> known = files == null || section.has("endpoints") ? List.of() : knownMembers(files);
+            List<StoreEndpoint> endpoints = known.isEmpty() ? section.require("endpoints", Reader::endpoints) : known;
             if (endpoints == null || endpoints.isEmpty() || files == null) {
                 return null;
             }
             var access = new StoreConnectionSettings(endpoints, files.asClient(), login);
             warnOfPlainText(section, access);
             return access;
+        }
+
+        /** Returns the members that an enrolled machine has learnt of; none for other certificates. */
+        private static List<StoreEndpoint> knownMembers(TlsFiles files) {
+            MachineCredentials credentials = MachineCredentials.of(files.certificate());
+            try {
+                return credentials == null
+                        ? List.of()
+                        : credentials.members().stream()
+                                .flatMap(each -> StoreEndpoint.parse(each).stream())
+                                .toList();
+            } catch (IOException _) {
+                return List.of(); // The caller then requires endpoints.
+            }
         }
 
         /** Reads {@code user} and {@code password-file}; null if they are absent or invalid. */

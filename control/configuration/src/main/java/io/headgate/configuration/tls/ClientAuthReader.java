@@ -101,8 +101,8 @@ public final class ClientAuthReader {
     }
 
     private void warnOfPrivilegedAuthority(YamlValue ca, List<X509Certificate> authorities) {
-        var storeCa = new X500Principal("CN=" + STORE_CA_NAME);
-        if (authorities.stream().map(X509Certificate::getSubjectX500Principal).anyMatch(storeCa::equals)) {
+        if (authorities.stream()
+                .anyMatch(each -> each.getSubjectX500Principal().getName().startsWith("CN=" + STORE_CA_NAME))) {
             ca.warning(
                     Kind.FILE,
                     "this is the store's CA from headgate certs init. Each certificate that it issues gives full"

@@ -1,11 +1,11 @@
-package io.headgate.cli.store;
+package io.headgate.member.enrolment;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
 /** The least permissions that each kind of Headgate client needs in a store; see docs/reference/store-login.md. */
-enum AccessProfile {
+public enum AccessProfile {
     /** A node, including its SQL listener, and every command that uses Headgate's keys. */
     NODE(List.of("/headgate/"), List.of()),
     /** {@code apply}, {@code rollback} and {@code drain}, and all that {@link #READ_ONLY} allows. */
@@ -21,7 +21,7 @@ enum AccessProfile {
     private static final String RESERVED = "\0headgate/";
 
     /** Read access to the keys with a prefix, and possibly write access. */
-    record Grant(String prefix, boolean isWritable) {}
+    public record Grant(String prefix, boolean isWritable) {}
 
     @SuppressWarnings("ImmutableEnumChecker") // List.copyOf is immutable
     private final List<String> writable;
@@ -51,7 +51,7 @@ enum AccessProfile {
         return all;
     }
 
-    List<Grant> grants() {
+    public List<Grant> grants() {
         List<Grant> grants = new ArrayList<>();
         grants.add(new Grant(RESERVED, /* isWritable= */ this != READ_ONLY));
         writable.forEach(prefix -> grants.add(new Grant(prefix, /* isWritable= */ true)));

@@ -1,0 +1,296 @@
+package io.headgate.cli.cluster;
+
+import io.headgate.base.AddressText;
+import io.headgate.cli.DurationConverter;
+import io.headgate.cli.ProgressReporter;
+import io.headgate.cli.StoreClientOptions;
+import io.headgate.configuration.yaml.DurationBounds;
+import io.headgate.member.enrolment.ClusterAuthority;
+import io.headgate.member.enrolment.ClusterInventory;
+import io.headgate.member.enrolment.EnrolmentCall;
+import io.headgate.member.enrolment.EnrolmentClient;
+import io.headgate.member.enrolment.JoinToken;
+import io.headgate.member.enrolment.MachineCredentials;
+import io.headgate.member.enrolment.MachineRenewal;
+import io.headgate.member.enrolment.MachineRole;
+import io.headgate.telemetry.TextTable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The subcommands of {@code headgate cluster} that call the members of an existing cluster. */
+final class ClusterAdminCommands {
+    private ClusterAdminCommands() {}
+
+    private static MachineCredentials credentials(StoreClientOptions client) throws IOException {
+        MachineCredentials credentials = client.access().credentials();
+        if (credentials == null) {
+            throw new IOException("these credentials are not from headgate cluster init or join. Select such a"
+                    + " context with --context.");
+        }
+        return credentials;
+    }
+
+    private static <R> R send(StoreClientOptions client, EnrolmentCall<R> call) throws IOException {
+        List<String> members = client.endpoints().stream()
+                .map(each -> AddressText.of(each.address()))
+                .toList();
+        return EnrolmentClient.of(credentials(client)).call(members, call);
+    }
+
+    /** {@code cluster list}. */
+    @Command(
+            name = "list",
+            description = "List the machines with their certificates, and the usable join tokens.",
+            mixinStandardHelpOptions = true)
+    static final class ListMachines implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec = CommandSpec.create();
+
+        @Mixin
+        private StoreClientOptions client = new StoreClientOptions();
+
+        @Override
+        public Integer call() throws InterruptedException {
+            return ClusterCommand.reporting(spec, () -> {
+                ClusterInventory inventory = send(client, new EnrolmentCall.Inspect());
+                TextTable machines = table("MACHINE", "ROLE", "SITE", "ADDRESS", "CA", "EXPIRES");
+                inventory
+                        .machines()
+                        .forEach(each -> machines.row(
+                                each.name(),
+                                each.role(),
+                                cell(each.site()),
+                                cell(each.address()),
+                                cell(each.ca()),
+                                cell(each.expires())));
+                TextTable tokens = table("TOKEN", "ROLE", "USES", "EXPIRES", "CREATED BY");
+                inventory
+                        .tokens()
+                        .forEach(each -> tokens.row(
+                                each.id(),
+                                each.role(),
+                                String.valueOf(each.usesLeft()),
+                                each.expires(),
+                                each.creator()));
+                client.print(machines.render() + (tokens.isEmpty() ? "" : "\n" + tokens.render()), inventory);
+                return "";
+            });
+        }
+
+        private static TextTable table(String... columns) {
+            return new TextTable(Stream.of(columns).map(TextTable.Column::text).toArray(TextTable.Column[]::new));
+        }
+
+        private static String cell(@Nullable String text) {
+            return text == null || text.isEmpty() ? "-" : text;
+        }
+    }
+
+    /** {@code cluster token}. */
+    @Command(
+            name = "token",
+            description = "Create or revoke a join token.",
+            subcommands = {CreateToken.class, RevokeToken.class},
+            mixinStandardHelpOptions = true)
+    static final class Tokens implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec = CommandSpec.create();
+
+        @Override
+        public Integer call() {
+            throw new ParameterException(spec.commandLine(), "missing subcommand (expected: create or revoke)");
+        }
+    }
+
+    /** {@code cluster token create}. */
+    @Command(
+            name = "create",
+            description = "Create a join token, and print the command that uses it.",
+            mixinStandardHelpOptions = true)
+    static final class CreateToken implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec = CommandSpec.create();
+
+        @Mixin
+        private StoreClientOptions client = new StoreClientOptions();
+
+        @Option(
+                names = "--role",
+                required = true,
+                paramLabel = "ROLE",
+                description = "The role that it grants: member, witness, node, client or guard.")
+        private MachineRole role = MachineRole.NODE;
+
+        @Option(
+                names = "--ttl",
+                paramLabel = "DURATION",
+                converter = DurationConverter.class,
+                description = "Time until it expires (default: 1h).")
+        private Duration ttl = ClusterCommand.TOKEN_TTL;
+
+        @Option(
+                names = "--uses",
+                paramLabel = "N",
+                description = "Number of machines that can join with it (default: 1).")
+        private int uses = 1;
+
+        @Override
+        public Integer call() throws InterruptedException {
+            client.check("--ttl", ttl, ClusterAuthority.TOKEN_TTLS);
+            return ClusterCommand.reporting(spec, () -> {
+                var create = new EnrolmentCall.CreateToken(role, ttl.toSeconds(), uses);
+                JoinToken token = send(client, create);
+                String member = EnrolmentClient.firstRunning(credentials(client).members());
+                client.print(
+                        ClusterCommand.joinCommand(member, token) + "\n",
+                        new TreeMap<>(Map.of("id", token.id(), "token", token.text(), "member", member)));
+                return "";
+            });
+        }
+    }
+
+    /** {@code cluster token revoke}. */
+    @Command(
+            name = "revoke",
+            description = "Revoke a join token. Machines that have used it stay.",
+            mixinStandardHelpOptions = true)
+    static final class RevokeToken implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec = CommandSpec.create();
+
+        @Mixin
+        private StoreClientOptions client = new StoreClientOptions();
+
+        @Parameters(paramLabel = "ID", description = "The token's id, as headgate cluster list shows it.")
+        private String id = "";
+
+        @Override
+        public Integer call() throws InterruptedException {
+            return ClusterCommand.reporting(spec, () -> {
+                client.print("revoked token " + id + "\n", send(client, new EnrolmentCall.RevokeToken(id)));
+                return "";
+            });
+        }
+    }
+
+    /** {@code cluster remove}. */
+    @Command(
+            name = "remove",
+            description = "Remove a machine: end its access and its open connections, and print what to rotate.",
+            mixinStandardHelpOptions = true)
+    static final class RemoveMachine implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec = CommandSpec.create();
+
+        @Mixin
+        private StoreClientOptions client = new StoreClientOptions();
+
+        @Parameters(paramLabel = "NAME", description = "The machine's name.")
+        private String name = "";
+
+        @Override
+        public Integer call() throws InterruptedException {
+            return ClusterCommand.reporting(spec, () -> {
+                ClusterInventory before = send(client, new EnrolmentCall.Inspect());
+                ClusterInventory after = send(client, new EnrolmentCall.Remove(name));
+                String advice = before.machines().stream()
+                        .filter(each -> each.name().equals(name))
+                        .map(each -> advice(MachineRole.valueOf(each.role().toUpperCase(Locale.ROOT))))
+                        .collect(Collectors.joining());
+                client.print("removed " + name + "\n" + advice, after);
+                return "";
+            });
+        }
+
+        private static String advice(MachineRole role) {
+            if (role == MachineRole.GUARD) {
+                return "";
+            }
+            return "If its disk may be in other hands, replace what it knew:\n"
+                    + "  the nodes' secret: headgate secret rotate\n"
+                    + (role.votes() ? "  the CA's key: headgate cluster rotate-ca\n" : "")
+                    + (role.serves()
+                            ? "  the sealing keys, and the keys that they protect: see \"After a leak\" in the manual\n"
+                            : "");
+        }
+    }
+
+    /** {@code cluster rotate-ca}. */
+    @Command(
+            name = "rotate-ca",
+            description = "Replace the cluster's CA without an outage, or continue a rotation. The old CA is trusted"
+                    + " until every machine has a certificate from the new one.",
+            mixinStandardHelpOptions = true)
+    static final class RotateCa implements Callable<Integer> {
+        private static final DurationBounds WAIT = new DurationBounds(Duration.ZERO, Duration.ofHours(1));
+
+        @Spec
+        private CommandSpec spec = CommandSpec.create();
+
+        @Mixin
+        private StoreClientOptions client = new StoreClientOptions();
+
+        @Option(
+                names = "--wait",
+                paramLabel = "DURATION",
+                converter = DurationConverter.class,
+                description = "How long to wait for the machines (default: 3m).")
+        private Duration wait = Duration.ofMinutes(3);
+
+        @Option(
+                names = "--finish",
+                description = "End the current rotation now. Nodes and clients that still use the old CA must rejoin.")
+        private boolean finishes;
+
+        @Override
+        public Integer call() throws InterruptedException {
+            client.check("--wait", wait, WAIT);
+            return ClusterCommand.reporting(spec, () -> {
+                if (!finishes) {
+                    var _ = send(client, new EnrolmentCall.RotateCa());
+                }
+                MachineRenewal.renewNow(credentials(client));
+                ClusterInventory done = finishes ? send(client, new EnrolmentCall.RetireCa()) : await();
+                String rejoin =
+                        done.behind().isEmpty() ? "" : "must rejoin: " + String.join(", ", done.behind()) + "\n";
+                client.print("only CA " + done.authorities().getLast() + " is trusted\n" + rejoin, done);
+                return "";
+            });
+        }
+
+        private ClusterInventory await() throws IOException, InterruptedException {
+            long deadlineNanos = System.nanoTime() + wait.toNanos();
+            try (ProgressReporter work = ProgressReporter.on(spec)) {
+                while (true) {
+                    MachineRenewal.renewIfDue(credentials(client));
+                    ClusterInventory now = send(client, new EnrolmentCall.Inspect());
+                    if (now.authorities().size() == 1) {
+                        return now;
+                    }
+                    String behind = String.join(", ", now.behind());
+                    if (deadlineNanos - System.nanoTime() <= 0) {
+                        throw new IOException("the rotation continues, and waits for " + behind + ". A client renews"
+                                + " with its next command. Remove machines that are gone, or use --finish.");
+                    }
+                    work.isAt(() -> "waiting for " + behind);
+                    Thread.sleep(1_000);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,221 @@
+package io.headgate.member.enrolment;
+
+import io.headgate.configuration.yaml.DurationBounds;
+import io.headgate.member.enrolment.EnrolmentCall.Grant;
+import io.headgate.pki.SealedBox;
+import io.headgate.store.Member;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Carries out the changes of a cluster's enrolment on one member, for callers that are authorized. Thread-safe. */
+public final class ClusterAuthority {
+    public static final DurationBounds LIFETIMES = new DurationBounds(Duration.ofMinutes(1), Duration.ofDays(365));
+    public static final DurationBounds TOKEN_TTLS = new DurationBounds(Duration.ofSeconds(1), Duration.ofDays(30));
+    public static final int MAX_TOKEN_USES = 10_000;
+
+    private final SecureRandom random = new SecureRandom();
+    private final Member member;
+    private final EnrolmentRepository repository;
+    private final MachineAccounts accounts;
+    private final MachineCredentials credentials;
+    private final String self;
+    private final PrivateKey key;
+
+    ClusterAuthority(
+            Member member,
+            EnrolmentRepository repository,
+            MachineCredentials credentials,
+            String self,
+            PrivateKey key) {
+        this.member = member;
+        this.repository = repository;
+        this.credentials = credentials;
+        this.self = self;
+        this.key = key;
+        accounts = new MachineAccounts(member);
+    }
+
+    /** Creates the CA and enables authentication, with this member as the first machine. Idempotent. */
+    public Grant found(EnrolledMachine founder, Duration lifetime) throws GeneralSecurityException {
+        requireUnusedName(repository.newest(), founder);
+        accounts.enableAuthentication(random);
+        repository.update(state -> state.trust().authorities().isEmpty()
+                ? state.withTrust(new EnrolmentState.Trust(
+                        lifetime.toSeconds(),
+                        List.of(ClusterCa.generate(newId(), List.of(founder), null, Instant.now()))))
+                : state);
+        return enrol(founder);
+    }
+
+    /** Enrols a machine without a token, for a command that has this member's data directory. Idempotent. */
+    public Grant enrol(EnrolledMachine machine) throws GeneralSecurityException {
+        requireUnusedName(repository.newest(), machine);
+        EnrolmentState after = repository.update(state -> state.add(machine, ""));
+        accounts.add(machine);
+        return grant(after, issue(after, machine), /* sealingKeys= */ null);
+    }
+
+    /** Throws unless a machine could join, and returns the current state. */
+    EnrolmentState check(JoinToken token, EnrolledMachine machine) {
+        EnrolmentState state = repository.newest();
+
+        var _ = state.join(token, machine, Instant.now());
+        requireUnusedName(state, machine);
+        return state;
+    }
+
+    private void requireUnusedName(EnrolmentState state, EnrolledMachine machine) {
+        if (!state.machines().containsKey(machine.name()) && accounts.hasUser(machine.name())) {
+            throw new EnrolmentRejected(machine.name() + " is a user of the store. Choose another --name.");
+        }
+    }
+
+    Grant join(JoinToken token, EnrolledMachine machine) throws GeneralSecurityException {
+        var _ = check(token, machine);
+        String sealingKeys = machine.role().serves()
+                ? SealedBox.seal(machine.key(), readSealingKeys(), MachineCredentials.SEALING_CONTEXT)
+                : null;
+        EnrolmentState after = repository.update(state -> shareCa(state.join(token, machine, Instant.now()), machine));
+        accounts.add(machine);
+        return grant(after, issue(after, machine), sealingKeys);
+    }
+
+    private byte[] readSealingKeys() {
+        try {
+            return Files.readAllBytes(credentials.sealingKeys());
+        } catch (IOException _) {
+            throw EnrolmentRejected.here(self + " does not have the sealing keys");
+        }
+    }
+
+    private EnrolmentState shareCa(EnrolmentState state, EnrolledMachine machine) throws GeneralSecurityException {
+        List<ClusterCa> shared = new ArrayList<>();
+        for (ClusterCa ca : state.trust().authorities()) {
+            shared.add(machine.role().votes() ? ca.sharedWith(machine, ca.open(self, key)) : ca);
+        }
+        return state.withAuthorities(shared);
+    }
+
+    /** Returns the machine that has a certificate. It needs a quorum only if this member does not know it. */
+    EnrolmentState.Entry identify(X509Certificate certificate) {
+        EnrolmentState.Entry entry = repository.local().identify(certificate);
+        return entry == null ? identifyNow(certificate) : entry;
+    }
+
+    /** Like {@link #identify}, after all acknowledged removals. */
+    EnrolmentState.Entry identifyNow(X509Certificate certificate) {
+        EnrolmentState state = repository.newest();
+        EnrolmentState.Entry entry = state.identify(certificate);
+        if (entry != null) {
+            return entry;
+        }
+        throw state.removed().containsKey(EnrolledMachine.text(certificate.getPublicKey()))
+                ? new EnrolmentRejected("this machine was removed from the cluster")
+                : EnrolmentRejected.here("the cluster does not know this machine");
+    }
+
+    /** Renews a certificate if that is due, also without a quorum. Its name, role and key are the stored ones. */
+    Grant renew(X509Certificate current) throws GeneralSecurityException {
+        EnrolmentState.Entry entry = identify(current);
+        EnrolmentState state = repository.local();
+        ClusterCa ca = state.trust().authorities().stream()
+                .filter(each -> each.hasIssued(current))
+                .findAny()
+                .orElseThrow(() -> EnrolmentRejected.here(self + " does not know the certificate's CA"));
+        if (state.needsRenewal(current, Instant.now())) {
+            return grant(state, issue(state, entry.machine()), /* sealingKeys= */ null);
+        }
+        Instant expiry = current.getNotAfter().toInstant();
+        if (member.leader() != 0
+                && (!entry.ca().equals(ca.id()) || entry.expiresSeconds() != expiry.getEpochSecond())) {
+            state = repository.update(before -> before.confirm(entry.machine().name(), ca.id(), expiry));
+        }
+        return grant(state, /* chain= */ null, /* sealingKeys= */ null);
+    }
+
+    private String issue(EnrolmentState state, EnrolledMachine machine) throws GeneralSecurityException {
+        ClusterCa ca = state.newestCa();
+        return ca.issue(
+                ca.open(self, key),
+                machine,
+                Instant.now(),
+                Duration.ofSeconds(state.trust().lifetimeSeconds()));
+    }
+
+    private static Grant grant(EnrolmentState state, @Nullable String chain, @Nullable String sealingKeys) {
+        return new Grant(
+                state.trust().authorities().stream().map(ClusterCa::certificate).collect(Collectors.joining()),
+                chain,
+                state.members().stream().map(EnrolledMachine::endpoint).toList(),
+                sealingKeys);
+    }
+
+    public JoinToken createToken(EnrolmentCall.CreateToken call, String creator) {
+        if (!TOKEN_TTLS.contains(Duration.ofSeconds(call.ttlSeconds()))
+                || call.uses() < 1
+                || call.uses() > MAX_TOKEN_USES) {
+            throw new EnrolmentRejected(
+                    "a token needs a --ttl of " + TOKEN_TTLS + ", and --uses of 1.." + MAX_TOKEN_USES);
+        }
+        var token = JoinToken.generate(
+                call.role(), ClusterCa.pin(repository.newest().newestCa().certificate()), random);
+        Instant now = Instant.now();
+        var stored = new EnrolmentState.Token(
+                call.role(), token.secretHash(), now.getEpochSecond() + call.ttlSeconds(), call.uses(), creator);
+        repository.update(state -> state.withToken(token.id(), stored, now));
+        return token;
+    }
+
+    ClusterInventory administer(EnrolmentCall.Administer call) {
+        EnrolmentState after = switch (call) {
+            case EnrolmentCall.Inspect _ -> repository.local();
+            case EnrolmentCall.RevokeToken(var id) -> repository.update(state -> state.revoke(id));
+            case EnrolmentCall.Remove(var name) -> remove(name);
+            case EnrolmentCall.RotateCa _ -> repository.update(this::rotate);
+            case EnrolmentCall.RetireCa _ -> repository.update(EnrolmentState::retire);
+        };
+        return ClusterInventory.of(after, Instant.now());
+    }
+
+    /** The record goes last, so that a removal that was interrupted can be repeated. */
+    private EnrolmentState remove(String name) {
+        EnrolmentState state = repository.local();
+        EnrolledMachine machine = state.required(name).machine();
+        if (name.equals(self)) {
+            throw EnrolmentRejected.here("a member cannot remove itself; another one must be running");
+        }
+        if (machine.role() == MachineRole.MEMBER
+                && state.members().stream()
+                                .filter(each -> each.role() == MachineRole.MEMBER)
+                                .count()
+                        == 1) {
+            throw new EnrolmentRejected(name + " is the only member that can give new nodes the sealing keys. Add"
+                    + " another machine with the role member first.");
+        }
+        accounts.remove(machine);
+        return repository.update(before -> before.remove(name));
+    }
+
+    private EnrolmentState rotate(EnrolmentState state) throws GeneralSecurityException {
+        ClusterCa old = state.newestCa();
+        return state.isRotating()
+                ? state
+                : state.withAuthorities(
+                        List.of(old, ClusterCa.generate(newId(), state.members(), old.open(self, key), Instant.now())));
+    }
+
+    private String newId() {
+        return HexFormat.of().toHexDigits(random.nextInt());
+    }
+}

@@ -1,0 +1,216 @@
+package io.headgate.member.enrolment;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.headgate.base.AddressText;
+import io.headgate.base.Json;
+import io.headgate.base.task.SupervisedTask;
+import io.headgate.base.task.TaskSupervisor;
+import io.headgate.etcd.ClientGate;
+import io.headgate.etcd.EtcdServer;
+import io.headgate.member.enrolment.EnrolmentCall.Grant;
+import io.headgate.member.enrolment.EnrolmentCall.Greeting;
+import io.headgate.process.BuildInfo;
+import io.headgate.store.AbortedException;
+import io.headgate.store.Member;
+import io.headgate.store.RefusedException;
+import io.headgate.store.Unavailable;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A member's part of enrolment: it admits clients and peers, authorizes the {@link EnrolmentCall}s on the client port,
+ * and renews the member's own certificate. Thread-safe.
+ */
+public final class EnrolmentService implements ClientGate, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(EnrolmentService.class);
+
+    /** The longest time for which this member keeps the connections of a removed machine on its client port. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+    /** A member's client, peer and gossip ports. */
+    private static final int MAX_PROBED_PORTS = 3;
+
+    private final Member member;
+    private final EnrolmentRepository repository;
+    private final ClusterAuthority authority;
+    private final ExecutorService calls;
+    private final SupervisedTask follower;
+    private final SupervisedTask renewal;
+
+    /** Written under this monitor, and read by event loops. */
+    private volatile EnrolmentState state = EnrolmentState.EMPTY;
+
+    private volatile Consumer<String> audit = LOG::warn;
+    private volatile Runnable disconnectRejected = () -> {};
+
+    public EnrolmentService(Member member, String name, MachineCredentials credentials) throws IOException {
+        this.member = member;
+        repository = new EnrolmentRepository(member);
+        authority = new ClusterAuthority(
+                member, repository, credentials, name, credentials.read().privateKey());
+        var tasks = new TaskSupervisor();
+        calls = tasks.executor("enrolment");
+        renewal = tasks.task("certificate-renewal", new MachineRenewal(credentials, authority::renew));
+        follower = tasks.task("enrolment-state", () -> {
+            refresh();
+            return POLL_INTERVAL;
+        });
+    }
+
+    /** Starts following the state for a server that has this gate. */
+    public void start(EtcdServer server) {
+        disconnectRejected = () -> server.disconnectRejected(this);
+        follower.wake();
+        renewal.wake();
+    }
+
+    /** Sends a line for each join and change to a node's audit log, instead of the member's warnings. */
+    public void auditTo(Consumer<String> log) {
+        audit = log;
+    }
+
+    public ClusterAuthority authority() {
+        return authority;
+    }
+
+    private synchronized void refresh() {
+        EnrolmentState before = state;
+        EnrolmentState next = repository.local();
+        state = next;
+        if (!next.removed().equals(before.removed())) {
+            disconnectRejected.run();
+        }
+        if (next.trust().authorities().size() != before.trust().authorities().size()) {
+            renewal.wake();
+        }
+    }
+
+    @Override
+    public boolean admits(X509Certificate certificate) {
+        return state.identify(certificate) != null;
+    }
+
+    /** Returns whether a trusted certificate may use the peer port of a member, whose service may not exist yet. */
+    public static boolean admitsPeer(@Nullable EnrolmentService service, X509Certificate certificate) {
+        return (service == null ? EnrolmentState.EMPTY : service.state).admitsPeer(certificate);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> respond(
+            InetAddress client, @Nullable X509Certificate certificate, byte[] request) {
+        return CompletableFuture.supplyAsync(
+                () -> response(client, certificate, request).getBytes(UTF_8), calls);
+    }
+
+    private String response(InetAddress client, @Nullable X509Certificate certificate, byte[] request) {
+        try {
+            Object result = execute(EnrolmentCall.decode(request), client, certificate);
+            refresh();
+            return "ok\n" + Json.line(result);
+        } catch (EnrolmentRejected e) {
+            return (e.isFinal() ? "rejected\n" : "unavailable\n") + e.getMessage();
+        } catch (Unavailable | AbortedException | RefusedException | GeneralSecurityException e) {
+            return "unavailable\n" + e.getMessage();
+        } catch (RuntimeException e) {
+            // Not logged, because any client can cause it.
+            return "unavailable\nthe request is malformed, or failed with "
+                    + e.getClass().getSimpleName();
+        }
+    }
+
+    private Object execute(EnrolmentCall<?> call, InetAddress client, @Nullable X509Certificate certificate)
+            throws GeneralSecurityException {
+        return switch (call) {
+            case EnrolmentCall.Hello _ -> greeting();
+            case EnrolmentCall.Probe probe -> probe(probe, client);
+            case EnrolmentCall.Join(var token, var machine) -> {
+                Grant grant = authority.join(token, machine);
+                audit.accept(machine.role() + " " + machine.name() + " joined from " + AddressText.of(client) + " with "
+                        + token);
+                yield grant;
+            }
+            case EnrolmentCall.Renew _ -> authority.renew(required(certificate));
+            case EnrolmentCall.CreateToken create -> {
+                String caller = administrator(certificate);
+                JoinToken token = authority.createToken(create, caller);
+                audit.accept(caller + " created " + token + " for the role " + token.role());
+                yield token;
+            }
+            case EnrolmentCall.Administer change -> {
+                String caller = administrator(certificate);
+                ClusterInventory inventory = authority.administer(change);
+                if (!(change instanceof EnrolmentCall.Inspect)) {
+                    audit.accept(caller + " changed the cluster: " + change);
+                }
+                yield inventory;
+            }
+        };
+    }
+
+    private Greeting greeting() {
+        EnrolmentState now = repository.local();
+        var _ = now.newestCa();
+        return new Greeting(
+                now.trust().authorities().stream().map(ClusterCa::certificate).toList(),
+                Instant.now().toEpochMilli(),
+                BuildInfo.version(),
+                member.status().format().agreed());
+    }
+
+    /** A token's holder can probe only itself and the members, so that it cannot scan this member's networks. */
+    private EnrolmentCall.Probed probe(EnrolmentCall.Probe probe, InetAddress client) {
+        EnrolmentState now = authority.check(probe.token(), probe.machine());
+        List<EnrolledMachine> members = now.members();
+        boolean isMember = members.stream()
+                .anyMatch(each ->
+                        each.address().equals(probe.address()) && probe.ports().equals(List.of(each.clientPort())));
+        if (probe.ports().size() > MAX_PROBED_PORTS
+                || !(isMember || probe.ports().isEmpty() || probe.address().equals(AddressText.of(client)))) {
+            throw new EnrolmentRejected("this machine's connection came from " + AddressText.of(client)
+                    + ", not from its --address. Machines must reach each other without NAT.");
+        }
+        List<String> failures = probe.ports().stream()
+                .map(port -> EnrolmentClient.probe(probe.address(), port))
+                .filter(Objects::nonNull)
+                .toList();
+        return new EnrolmentCall.Probed(
+                failures, members, now.machines().containsKey(probe.machine().name()));
+    }
+
+    private static X509Certificate required(@Nullable X509Certificate certificate) {
+        if (certificate == null) {
+            throw new EnrolmentRejected("this request needs a machine's certificate");
+        }
+        return certificate;
+    }
+
+    /** Returns the name of a caller that may change the cluster, or throws. */
+    private String administrator(@Nullable X509Certificate certificate) {
+        EnrolledMachine caller = authority.identifyNow(required(certificate)).machine();
+        if (caller.role().profile() != null) {
+            throw new EnrolmentRejected(caller.name() + " has the role " + caller.role()
+                    + ", which cannot manage the cluster. Use a client or a member.");
+        }
+        return caller.name();
+    }
+
+    @Override
+    public void close() {
+        calls.shutdownNow();
+        follower.close();
+        renewal.close();
+    }
+}

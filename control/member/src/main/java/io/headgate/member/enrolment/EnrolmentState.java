@@ -1,0 +1,245 @@
+package io.headgate.member.enrolment;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.headgate.pki.CertificateText;
+import io.headgate.pki.CertificateValidity;
+import java.security.MessageDigest;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The machines, tokens and CAs of a cluster, and the rules for changing them. Immutable and sans-I/O. A change that is
+ * not allowed throws {@link EnrolmentRejected}.
+ *
+ * @param machines by name
+ * @param tokens by id
+ * @param removed the names of removed machines, by public key
+ */
+record EnrolmentState(
+        Trust trust,
+        SortedMap<String, Entry> machines,
+        SortedMap<String, Token> tokens,
+        SortedMap<String, String> removed) {
+    static final EnrolmentState EMPTY =
+            new EnrolmentState(new Trust(0, List.of()), new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+
+    /** An expired token stays for this long, so that its holder learns why it is rejected. */
+    private static final Duration KEPT_AFTER_EXPIRY = Duration.ofDays(1);
+
+    /** @param authorities oldest first; two during a rotation */
+    record Trust(long lifetimeSeconds, List<ClusterCa> authorities) {}
+
+    /**
+     * A machine and the certificate that it has last presented.
+     *
+     * @param token the id of the token with which it joined
+     * @param ca the id of the certificate's CA; empty before the first
+     */
+    record Entry(EnrolledMachine machine, String token, String ca, long expiresSeconds) {}
+
+    record Token(MachineRole role, String secretHash, long expiresSeconds, int usesLeft, String creator) {}
+
+    EnrolmentState {
+        machines = Collections.unmodifiableSortedMap(new TreeMap<>(machines));
+        tokens = Collections.unmodifiableSortedMap(new TreeMap<>(tokens));
+        removed = Collections.unmodifiableSortedMap(new TreeMap<>(removed));
+    }
+
+    ClusterCa newestCa() {
+        if (trust.authorities().isEmpty()) {
+            throw EnrolmentRejected.here("the member has not received the cluster's data yet");
+        }
+        return trust.authorities().getLast();
+    }
+
+    boolean isRotating() {
+        return trust.authorities().size() > 1;
+    }
+
+    List<EnrolledMachine> members() {
+        return machines.values().stream()
+                .map(Entry::machine)
+                .filter(each -> each.role().votes())
+                .toList();
+    }
+
+    /** Returns the machine that has a certificate's name and key, or null. */
+    @Nullable
+    Entry identify(X509Certificate certificate) {
+        Entry entry = machines.get(new CertificateText(certificate).commonName());
+        return entry != null && entry.machine().publicKey().equals(EnrolledMachine.text(certificate.getPublicKey()))
+                ? entry
+                : null;
+    }
+
+    /** A peer need not be known, because a member that is behind may have to learn of it from that very peer. */
+    boolean admitsPeer(X509Certificate certificate) {
+        MachineRole role = MachineRole.of(certificate);
+        return role != null && role.votes() && !removed.containsKey(EnrolledMachine.text(certificate.getPublicKey()));
+    }
+
+    private static Token verify(JoinToken presented, @Nullable Token stored) {
+        if (stored == null
+                || !MessageDigest.isEqual(
+                        stored.secretHash().getBytes(UTF_8),
+                        presented.secretHash().getBytes(UTF_8))) {
+            throw unusable(presented, "was revoked, or is unknown");
+        }
+        return stored;
+    }
+
+    private static EnrolmentRejected unusable(JoinToken token, String reason) {
+        return new EnrolmentRejected(token + " " + reason + ". Create another with headgate cluster token create.");
+    }
+
+    /** Admits a machine. A repetition with the same token changes nothing, and another token lets it rejoin. */
+    EnrolmentState join(JoinToken presented, EnrolledMachine machine, Instant now) {
+        Token token = verify(presented, tokens.get(presented.id()));
+        if (now.getEpochSecond() >= token.expiresSeconds()) {
+            throw unusable(presented, "expired at " + Instant.ofEpochSecond(token.expiresSeconds()));
+        }
+        if (token.role() != machine.role()) {
+            throw unusable(presented, "is for the role " + token.role() + ", not " + machine.role());
+        }
+        Entry known = machines.get(machine.name());
+        if (known != null && known.machine().equals(machine) && known.token().equals(presented.id())) {
+            return this;
+        }
+        if (token.usesLeft() == 0) {
+            throw unusable(presented, "is used up");
+        }
+        var used = new Token(
+                token.role(), token.secretHash(), token.expiresSeconds(), token.usesLeft() - 1, token.creator());
+        return add(machine, presented.id()).withToken(presented.id(), used, now);
+    }
+
+    /** Admits a machine without checking a token. */
+    EnrolmentState add(EnrolledMachine machine, String token) {
+        if (removed.containsKey(machine.publicKey())) {
+            throw new EnrolmentRejected("this machine was removed from the cluster. To join as a new one, move its"
+                    + " node file and data directory, or a client's credentials, aside.");
+        }
+        for (Entry entry : machines.values()) {
+            EnrolledMachine other = entry.machine();
+            String shared = other.equals(machine) ? null : sharedBy(machine, other);
+            if (shared != null) {
+                throw new EnrolmentRejected("the cluster already has the " + other.role() + " " + other.name()
+                        + " with this " + shared + ". Repeat the options with which it joined, or to replace it, run"
+                        + " headgate cluster remove " + other.name() + " first.");
+            }
+        }
+        return with(new Entry(machine, token, "", 0));
+    }
+
+    private static @Nullable String sharedBy(EnrolledMachine one, EnrolledMachine other) {
+        if (one.name().equals(other.name())) {
+            return "name";
+        }
+        if (one.publicKey().equals(other.publicKey())) {
+            return "key";
+        }
+        return one.role().votes()
+                        && (one.peerUrl().equals(other.peerUrl())
+                                || one.endpoint().equals(other.endpoint()))
+                ? "address"
+                : null;
+    }
+
+    private EnrolmentState with(Entry entry) {
+        var next = new TreeMap<>(machines);
+        next.put(entry.machine().name(), entry);
+        return new EnrolmentState(trust, next, tokens, removed);
+    }
+
+    EnrolmentState withTrust(Trust next) {
+        return new EnrolmentState(next, machines, tokens, removed);
+    }
+
+    EnrolmentState withAuthorities(List<ClusterCa> next) {
+        return withTrust(new Trust(trust.lifetimeSeconds(), List.copyOf(next)));
+    }
+
+    EnrolmentState withToken(String id, Token token, Instant now) {
+        var next = new TreeMap<>(tokens);
+        next.values()
+                .removeIf(old ->
+                        old.expiresSeconds() < now.minus(KEPT_AFTER_EXPIRY).getEpochSecond());
+        next.put(id, token);
+        return new EnrolmentState(trust, machines, next, removed);
+    }
+
+    EnrolmentState revoke(String id) {
+        var next = new TreeMap<>(tokens);
+        if (next.remove(id) == null) {
+            throw new EnrolmentRejected("there is no such token. headgate cluster list shows their ids.");
+        }
+        return new EnrolmentState(trust, machines, next, removed);
+    }
+
+    Entry required(String name) {
+        Entry entry = machines.get(name);
+        if (entry == null) {
+            throw new EnrolmentRejected("there is no machine " + name + ". headgate cluster list shows the names.");
+        }
+        return entry;
+    }
+
+    /** Removes a machine, and revokes the tokens that it knows: the one that it used, and those that it created. */
+    EnrolmentState remove(String name) {
+        Entry entry = required(name);
+        var nextMachines = new TreeMap<>(machines);
+        nextMachines.remove(name);
+        var nextTokens = new TreeMap<>(tokens);
+        nextTokens.remove(entry.token());
+        nextTokens.values().removeIf(token -> token.creator().equals(name));
+        var nextRemoved = new TreeMap<>(removed);
+        nextRemoved.put(entry.machine().publicKey(), name);
+        return new EnrolmentState(trust, nextMachines, nextTokens, nextRemoved)
+                .withAuthorities(trust.authorities().stream()
+                        .map(ca -> ca.withheldFrom(name))
+                        .toList())
+                .retiringIfUnused();
+    }
+
+    /** Records the certificate that a machine uses. The last one to leave the old CA completes a rotation. */
+    EnrolmentState confirm(String name, String ca, Instant expiry) {
+        Entry entry = required(name);
+        return with(new Entry(entry.machine(), entry.token(), ca, expiry.getEpochSecond()))
+                .retiringIfUnused();
+    }
+
+    private EnrolmentState retiringIfUnused() {
+        return isRotating() && machines.values().stream().noneMatch(this::isBehind) ? retire() : this;
+    }
+
+    private boolean isBehind(Entry entry) {
+        return !entry.ca().equals(newestCa().id());
+    }
+
+    /** Stops trusting the old CA. Machines that still use it must rejoin, which the store's members must not need. */
+    EnrolmentState retire() {
+        for (Entry entry : machines.values()) {
+            if (isRotating() && entry.machine().role().votes() && isBehind(entry)) {
+                throw new EnrolmentRejected("the member " + entry.machine().name()
+                        + " does not use the new CA yet. Wait for it, start it, or remove it.");
+            }
+        }
+        ClusterCa ca = newestCa();
+        return withAuthorities(List.of(new ClusterCa(ca.id(), ca.certificate(), "", ca.sealedKeys())));
+    }
+
+    /** A certificate is renewed with three fifths of its time left, so that a machine may be off for that long. */
+    boolean needsRenewal(X509Certificate certificate, Instant now) {
+        CertificateValidity validity = CertificateValidity.of(certificate);
+        long totalMillis = Duration.between(validity.from(), validity.until()).toMillis();
+        return !newestCa().hasIssued(certificate)
+                || Duration.between(now, validity.until()).toMillis() < totalMillis / 5 * 3;
+    }
+}

@@ -1,0 +1,148 @@
+package io.headgate.member.enrolment;
+
+import io.headgate.base.AddressText;
+import io.headgate.member.enrolment.EnrolmentCall.Greeting;
+import io.headgate.pki.JdkClientTls;
+import io.headgate.process.BuildInfo;
+import io.headgate.replica.RunningMember;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** A new machine's side of a join: it verifies the cluster, checks the network, and gets its credentials. Used once. */
+public final class JoinProcedure {
+    /** Below the time by which the shortest certificates are backdated. */
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(5);
+
+    private final JoinToken token;
+    private final EnrolledMachine machine;
+    private final Consumer<String> warnings;
+    private final EnrolmentClient client;
+    private final List<String> contact;
+
+    /** Verifies that the member at {@code endpoint} has the token's CA. */
+    public JoinProcedure(String endpoint, JoinToken token, EnrolledMachine machine, Consumer<String> warnings)
+            throws IOException {
+        this.token = token;
+        this.machine = machine;
+        this.warnings = warnings;
+        contact = List.of(endpoint);
+        client = new EnrolmentClient(
+                JdkClientTls.trusting(List.of(EnrolmentClient.pinnedCa(endpoint, token))),
+                machine.address().isEmpty() ? null : InetAddress.ofLiteral(machine.address()));
+    }
+
+    /**
+     * Joins, and installs the credentials. A failed check uses up no token.
+     *
+     * @param ports those at which the members must reach this machine; they must be free
+     */
+    public void run(MachineCredentials credentials, List<Integer> ports) throws IOException {
+        checkClockAndVersion();
+        List<ServerSocket> listeners = new ArrayList<>();
+        List<String> reachable = new ArrayList<>();
+        try {
+            for (int port : ports) {
+                listeners.add(listen(machine.address(), port));
+            }
+            EnrolmentCall.Probed cluster = probe(contact, machine.address(), List.of());
+            if (credentials.isInstalled() && !cluster.known()) {
+                throw new EnrolmentRejected(
+                        credentials.directory() + " belongs to another cluster. Choose another --data or --context.");
+            }
+            for (EnrolledMachine member : cluster.members()) {
+                if (!member.name().equals(machine.name()) && isReachable(member, ports)) {
+                    reachable.add(member.endpoint());
+                }
+            }
+        } finally {
+            for (ServerSocket listener : listeners) {
+                listener.close();
+            }
+        }
+        credentials.install(client.call(reachable, new EnrolmentCall.Join(token, machine)));
+        for (String member : reachable) {
+            try {
+                // This proves the certificate, and the member admits it from then on.
+                var _ = EnrolmentClient.of(credentials).call(List.of(member), new EnrolmentCall.Renew());
+            } catch (IOException e) {
+                warnings.accept("a member has not confirmed the new certificate: " + e.getMessage());
+            }
+        }
+    }
+
+    private void checkClockAndVersion() throws IOException {
+        Instant sent = Instant.now();
+        Greeting greeting;
+        try {
+            greeting = client.call(contact, new EnrolmentCall.Hello());
+        } catch (IOException e) {
+            throw new IOException(e.getMessage() + ". Use the member's IP address, and check this machine's clock.", e);
+        }
+        Instant theirs = Instant.ofEpochMilli(greeting.timeMillis());
+        if (theirs.isBefore(sent.minus(MAX_CLOCK_SKEW))
+                || theirs.isAfter(Instant.now().plus(MAX_CLOCK_SKEW))) {
+            throw new EnrolmentRejected("this machine's clock shows " + sent + ", and the member's " + theirs
+                    + ". Synchronise them to within " + MAX_CLOCK_SKEW.toSeconds() + " seconds.");
+        }
+        Optional<String> tooOld = RunningMember.cannotJoin(greeting.format());
+        if (tooOld.isPresent()) {
+            throw new EnrolmentRejected(tooOld.get());
+        }
+        if (!greeting.version().equals(BuildInfo.version())) {
+            warnings.accept(
+                    "the member runs version " + greeting.version() + ", and this machine " + BuildInfo.version());
+        }
+    }
+
+    /** Binds a port, or throws with advice for the user of {@code headgate cluster}. */
+    public static ServerSocket listen(String address, int port) throws IOException {
+        try {
+            return new ServerSocket(port, /* backlog= */ 0, InetAddress.ofLiteral(address));
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot listen on " + AddressText.withPort(address, port) + ": " + e.getMessage()
+                            + ". Check --address and --ports.",
+                    e);
+        }
+    }
+
+    /** Returns false for a member that is down, and throws if a running one is blocked in either direction. */
+    private boolean isReachable(EnrolledMachine member, List<Integer> ports) throws IOException {
+        String failure = EnrolmentClient.probe(member.address(), member.clientPort());
+        if (failure != null
+                && !probe(contact, member.address(), List.of(member.clientPort()))
+                        .failures()
+                        .isEmpty()) {
+            warnings.accept("the member " + member.name() + " is down, so the connections to it were not checked");
+            return false;
+        }
+        if (failure == null && machine.role().votes()) {
+            failure = EnrolmentClient.probe(member.address(), member.peerPort());
+        }
+        if (failure != null) {
+            throw blocked("this machine", List.of(failure));
+        }
+        List<String> failures =
+                probe(List.of(member.endpoint()), machine.address(), ports).failures();
+        if (!failures.isEmpty()) {
+            throw blocked("the member " + member.name(), failures);
+        }
+        return true;
+    }
+
+    private static EnrolmentRejected blocked(String origin, List<String> failures) {
+        return new EnrolmentRejected(
+                origin + " cannot connect to " + String.join(", ", failures) + ". Check the firewalls between them.");
+    }
+
+    private EnrolmentCall.Probed probe(List<String> from, String address, List<Integer> ports) throws IOException {
+        return client.call(from, new EnrolmentCall.Probe(token, machine, address, ports));
+    }
+}

@@ -1,0 +1,106 @@
+package io.headgate.member.enrolment;
+
+import io.headgate.base.task.SupervisedTask;
+import io.headgate.base.task.TaskSupervisor;
+import io.headgate.member.enrolment.EnrolmentCall.Grant;
+import io.headgate.pki.CertificateValidity;
+import io.headgate.store.Unavailable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps a machine's credentials current. Confined to one thread at a time; blocks. */
+public final class MachineRenewal implements SupervisedTask.Step {
+    private static final Logger LOG = LoggerFactory.getLogger(MachineRenewal.class);
+
+    /** The longest time until a machine notices a new CA or member. */
+    private static final Duration MAX_INTERVAL = Duration.ofMinutes(1);
+
+    /** Longer than TLS needs to reload the files, so that a machine confirms only a certificate that it uses. */
+    private static final Duration CONFIRMATION_DELAY = Duration.ofSeconds(2);
+
+    private final MachineCredentials credentials;
+    private final Issuer issuer;
+    private boolean hasWarned;
+
+    /** The source of renewals. */
+    @FunctionalInterface
+    interface Issuer {
+        Grant renew(X509Certificate current) throws IOException, GeneralSecurityException;
+    }
+
+    MachineRenewal(MachineCredentials credentials, Issuer issuer) {
+        this.credentials = credentials;
+        this.issuer = issuer;
+    }
+
+    private static Grant request(MachineCredentials credentials) throws IOException {
+        return EnrolmentClient.of(credentials).call(credentials.members(), new EnrolmentCall.Renew());
+    }
+
+    /** Renews in the background until the task is closed; null without credentials. Members renew their own. */
+    public static @Nullable SupervisedTask start(@Nullable MachineCredentials credentials) {
+        if (credentials == null) {
+            return null;
+        }
+        SupervisedTask task = new TaskSupervisor()
+                .task("certificate-renewal", new MachineRenewal(credentials, _ -> request(credentials)));
+        task.wake();
+        return task;
+    }
+
+    /** Renews for a command, unless another has just done so. Only a rejection is thrown: the command may yet work. */
+    public static void renewIfDue(MachineCredentials credentials) {
+        try {
+            Instant last = Files.getLastModifiedTime(credentials.membersFile()).toInstant();
+            if (last.plus(interval(credentials.read().leaf())).isBefore(Instant.now())) {
+                renewNow(credentials);
+            }
+        } catch (IOException e) {
+            LOG.debug("The certificate was not renewed: {}", e.getMessage());
+        }
+    }
+
+    /** Renews for a command, and confirms a new certificate at once. */
+    public static void renewNow(MachineCredentials credentials) throws IOException {
+        Grant grant = request(credentials);
+        credentials.install(grant);
+        if (grant.chain() != null) {
+            credentials.install(request(credentials));
+        }
+    }
+
+    private static Duration interval(X509Certificate certificate) {
+        CertificateValidity validity = CertificateValidity.of(certificate);
+        return Collections.min(List.of(
+                MAX_INTERVAL,
+                Duration.between(validity.from(), validity.until()).dividedBy(20)));
+    }
+
+    @Override
+    public Duration run() throws IOException, GeneralSecurityException {
+        X509Certificate current = credentials.read().leaf();
+        try {
+            Grant grant = issuer.renew(current);
+            credentials.install(grant);
+            hasWarned = false;
+            return grant.chain() == null ? interval(current) : CONFIRMATION_DELAY;
+        } catch (IOException | EnrolmentRejected | Unavailable e) {
+            boolean isUrgent = (e instanceof EnrolmentRejected rejected && rejected.isFinal())
+                    || CertificateValidity.of(current).due().isBefore(Instant.now());
+            if (isUrgent && !hasWarned) {
+                hasWarned = true;
+                LOG.warn("Cannot renew this machine's certificate: {}", e.getMessage());
+            }
+            return interval(current).dividedBy(4);
+        }
+    }
+}

@@ -1,0 +1,201 @@
+package io.headgate.server.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.pki.CertifiedKey;
+import io.headgate.pki.JdkClientTls;
+import io.headgate.pki.PemFile;
+import io.headgate.server.testing.NodeProcess;
+import io.headgate.server.testing.RunningStore;
+import io.headgate.server.testing.RunningStore.Run;
+import io.headgate.testkit.Await;
+import io.headgate.testkit.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Builds a cluster of real processes with {@code headgate cluster}, and attempts what its roles forbid. */
+@Tag("system-store")
+final class ClusterEnrolmentTest {
+    @TempDir
+    private Path directory = Path.of("");
+
+    private final Map<String, NodeProcess> processes = new LinkedHashMap<>();
+    private final Map<String, Integer> clientPorts = new HashMap<>();
+    private String operator = "";
+
+    @AfterEach
+    void stop() {
+        processes.values().forEach(NodeProcess::close);
+    }
+
+    private String placeOf(String name) throws IOException {
+        Path own = Files.createDirectories(directory.resolve(name));
+        int port = clientPorts.computeIfAbsent(name, _ -> FreePorts.next());
+        return " --name %s --site east --file %s/node.yaml --data %s/data --ports %d,%d,%d"
+                .formatted(name, own, own, port, FreePorts.next(), FreePorts.next());
+    }
+
+    private NodeProcess launch(String name, String line) throws IOException {
+        var process = new NodeProcess(
+                Files.createDirectories(directory.resolve(name)),
+                Map.of("HEADGATE_CONTEXTS", directory.resolve("contexts.yaml").toString()),
+                List.of(line.split(" ", -1)));
+        processes.put(name, process);
+        return process;
+    }
+
+    private void start(String name) throws Exception {
+        Path own = directory.resolve(name);
+        launch(name, "run " + own + "/node.yaml --workers 1 --data " + own + "/data");
+    }
+
+    private String credentials(Path own) {
+        return " --endpoints 127.0.0.1:%d --cacert %s/ca.pem --cert %s/machine.pem --key %s/machine.key"
+                .formatted(clientPorts.get("m1"), own, own, own);
+    }
+
+    private static Run run(String line) {
+        return RunningStore.headgate(line.split(" ", -1));
+    }
+
+    private static String succeed(String line) {
+        Run run = run(line);
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        return run.out();
+    }
+
+    private void init() throws Exception {
+        NodeProcess init = launch("init", "cluster init --address 127.0.0.1 --certificate-lifetime 2m" + placeOf("m1"));
+        init.now().onExit().join();
+        assertThat(init.said()).contains("headgate cluster join 127.0.0.1:");
+        operator = credentials(directory.resolve("credentials/cluster"));
+        start("m1");
+        Await.until(
+                Duration.ofMinutes(1),
+                () -> "m1",
+                () -> run("cluster list" + operator).exitCode() == 0);
+    }
+
+    private String joinCommand(String role) {
+        return succeed("cluster token create --role " + role + operator)
+                .strip()
+                .replaceAll("^headgate | --site SITE", "");
+    }
+
+    private void awaitVoters(int count) throws Exception {
+        Await.until(
+                Duration.ofMinutes(1),
+                () -> count + " voters",
+                () -> run("store member list" + operator)
+                                .out()
+                                .lines()
+                                .filter(line -> line.contains("voter"))
+                                .count()
+                        == count);
+    }
+
+    @Test
+    void tokensAndRolesLimitWhatAMachineMayDoUntilItIsRemoved() throws Exception {
+        init();
+        String join = joinCommand("node");
+        String token = join.substring(join.indexOf("hg1-"));
+        assertThat(run(join + " --role member" + placeOf("x1")).err()).contains("is for the role node, not member");
+        assertThat(run(join.replace("-node-", "-member-") + placeOf("x2")).err())
+                .contains("is for the role node");
+        assertThat(run(join.replaceAll("[0-9a-f]{64}$", "0".repeat(64)) + placeOf("x3"))
+                        .err())
+                .contains("the token was not sent");
+        Files.createFile(
+                Files.createDirectories(directory.resolve("x6/data/cluster")).resolve("members"));
+        assertThat(run(join + placeOf("x6")).err()).contains("belongs to another cluster");
+        String place = placeOf("n1");
+        succeed(join + place);
+        succeed(join + place);
+        assertThat(run(join + placeOf("x4")).err()).contains("is used up").doesNotContain(token);
+        String revoked = joinCommand("node");
+        succeed("cluster token revoke " + revoked.split("-", -1)[2] + operator);
+        assertThat(run(revoked + placeOf("x5")).err()).contains("was revoked");
+        succeed("check " + directory.resolve("n1/node.yaml"));
+
+        Path own = directory.resolve("n1/data/cluster");
+        String node = credentials(own);
+        assertThat(own.resolve("sealing.keys"))
+                .hasSameBinaryContentAs(directory.resolve("m1/data/cluster/sealing.keys"));
+        succeed("store put /headgate/test 1" + node);
+        for (String forbidden : List.of(
+                "store put /headgate-cluster/tokens/1 x",
+                "store get /headgate-cluster/trust",
+                "store member add https://127.0.0.1:1",
+                "cluster token create --role member",
+                "cluster remove m1")) {
+            assertThat(run(forbidden + node).err()).containsAnyOf("permission denied", "cannot manage the cluster");
+        }
+        assertThat(run("store get x" + node.replaceAll(" --cert .*", " --timeout 3s"))
+                        .err())
+                .contains("cannot reach the store");
+
+        try (var open = JdkClientTls.context(
+                        PemFile.read(own.resolve("ca.pem")),
+                        CertifiedKey.read(own.resolve("machine.pem"), own.resolve("machine.key")))
+                .getSocketFactory()
+                .createSocket("127.0.0.1", Objects.requireNonNull(clientPorts.get("m1")))) {
+            open.setSoTimeout(20_000);
+            open.getOutputStream().write("GET /version HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n".getBytes(UTF_8));
+            assertThat(new String(open.getInputStream().readNBytes(12), UTF_8)).isEqualTo("HTTP/1.1 200");
+            assertThat(succeed("cluster remove n1" + operator)).contains("headgate secret rotate");
+            assertThat(new String(open.getInputStream().readAllBytes(), UTF_8)).contains("etcdserver");
+        }
+        Objects.requireNonNull(processes.get("m1")).await("audit: node n1 joined from 127.0.0.1");
+        assertThat(run("cluster list" + node).err()).contains("was removed");
+        assertThat(run("store get /headgate/test --timeout 3s" + node).err()).contains("cannot reach the store");
+        assertThat(run(joinCommand("node") + place).err()).contains("was removed");
+    }
+
+    @Test
+    @Tag("exhaustive")
+    @Timeout(600)
+    void theClusterAcceptsWritesThroughARotationOfItsCaAndTheRemovalOfAMember() throws Exception {
+        init();
+        succeed(joinCommand("member") + placeOf("m2"));
+        start("m2");
+        awaitVoters(2);
+        succeed(joinCommand("witness") + placeOf("w1"));
+        start("w1");
+        awaitVoters(3);
+        assertThat(directory.resolve("w1/data/cluster/sealing.keys")).doesNotExist();
+        succeed(joinCommand("node") + placeOf("n1"));
+        start("n1");
+        Path trusted = directory.resolve("n1/data/cluster/ca.pem");
+        X509Certificate before = PemFile.read(trusted).certificates().getFirst();
+
+        CompletableFuture<String> rotation =
+                CompletableFuture.supplyAsync(() -> succeed("cluster rotate-ca" + operator));
+        while (!rotation.isDone()) {
+            succeed("store put /load 1" + operator);
+        }
+        assertThat(rotation.join()).contains("only CA");
+        Await.until(
+                () -> "the old CA's retirement",
+                () -> !PemFile.read(trusted).certificates().contains(before));
+        succeed("cluster remove w1" + operator);
+
+        awaitVoters(2);
+        succeed("store put /headgate/test 1" + credentials(trusted.resolveSibling("")));
+        assertThat(succeed("nodes" + operator)).contains("m1", "m2", "n1");
+    }
+}
