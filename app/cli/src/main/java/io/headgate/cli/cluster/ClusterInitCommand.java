@@ -70,12 +70,14 @@ final class ClusterInitCommand implements Callable<Integer> {
     }
 
     private String init() throws IOException, GeneralSecurityException, InterruptedException {
-        MachineCredentials node = options.nodeCredentials();
-        if (options.hasNodeFile(node)) {
+        var nodeInstaller = new NodeInstaller(options);
+        var contextInstaller = new ContextInstaller(options.context());
+        MachineCredentials node = nodeInstaller.credentials();
+        if (nodeInstaller.hasNodeFile(node)) {
             return "This machine is already in a cluster. Start it with:\n  " + options.startCommand()
                     + "\nTo add machines, run headgate cluster token create.\n";
         }
-        MachineCredentials context = options.contextCredentials();
+        MachineCredentials context = contextInstaller.credentials();
         if (context.isInstalled() && !node.isInstalled()) {
             throw new IOException(
                     "the context " + options.context() + " belongs to another cluster. Choose another --context.");
@@ -97,8 +99,8 @@ final class ClusterInitCommand implements Callable<Integer> {
                             MachineRole.MEMBER, ClusterCommand.TOKEN_TTL.toSeconds(), /* uses= */ 2),
                     operator.name());
         }
-        options.addContext(context);
-        options.writeNodeFile(founder, node, /* join= */ null);
+        contextInstaller.add(context);
+        nodeInstaller.writeNodeFile(founder, node, /* join= */ null);
         return "Wrote " + options.file() + " and the context " + options.context() + ". Keep a copy of "
                 + node.sealingKeys() + ".\nStart the node with:\n  " + options.startCommand()
                 + "\nWithin an hour, up to two more members can then join with:\n  "

@@ -74,7 +74,9 @@ final class ClusterJoinCommand implements Callable<Integer> {
                 tokenText.equals("-") ? new String(System.in.readNBytes(MAX_TOKEN_BYTES), UTF_8) : tokenText);
         MachineRole role = Objects.requireNonNullElse(expectedRole, token.role());
         boolean isNode = role.votes() || role.serves();
-        MachineCredentials credentials = isNode ? options.nodeCredentials() : options.contextCredentials();
+        var nodeInstaller = new NodeInstaller(options);
+        var contextInstaller = new ContextInstaller(options.context());
+        MachineCredentials credentials = isNode ? nodeInstaller.credentials() : contextInstaller.credentials();
         EnrolledMachine machine = options.machine(options.name(), role, isNode ? address() : "", credentials);
         // A node that has joined before may be running.
         List<Integer> ports = isNode && !credentials.isInstalled() ? options.listeningPorts(role) : List.of();
@@ -86,10 +88,10 @@ final class ClusterJoinCommand implements Callable<Integer> {
         }
         String joined = machine.name() + " joined as a " + role + ". ";
         if (!isNode) {
-            options.addContext(credentials);
+            contextInstaller.add(credentials);
             return joined + "Commands use it through the context " + options.context() + ".\n";
         }
-        options.writeNodeFile(machine, credentials, contact);
+        nodeInstaller.writeNodeFile(machine, credentials, contact);
         return joined + "Start it with:\n  " + options.startCommand() + "\n";
     }
 
