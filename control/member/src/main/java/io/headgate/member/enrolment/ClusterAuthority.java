@@ -46,8 +46,16 @@ public final class ClusterAuthority {
         accounts = new MachineAccounts(member);
     }
 
-    /** Creates the CA and enables authentication, with this member as the first machine. Idempotent. */
+    /**
+     * Creates the CA and enables authentication, with this member as the first machine. In a store that was restored
+     * from a backup, it first forgets the former machines, tokens and CAs. Idempotent.
+     */
     public Grant found(EnrolledMachine founder, Duration lifetime) throws GeneralSecurityException {
+        EnrolmentState before = repository.newest();
+        if (!before.has(founder)) {
+            before.machines().keySet().forEach(accounts::removeUser);
+            repository.update(_ -> EnrolmentState.EMPTY);
+        }
         requireUnusedName(repository.newest(), founder);
         accounts.enableAuthentication(random);
         repository.update(state -> state.trust().authorities().isEmpty()

@@ -63,6 +63,11 @@ record EnrolmentState(
         return trust.authorities().size() > 1;
     }
 
+    boolean has(EnrolledMachine machine) {
+        Entry entry = machines.get(machine.name());
+        return entry != null && entry.machine().publicKey().equals(machine.publicKey());
+    }
+
     List<EnrolledMachine> members() {
         return machines.values().stream()
                 .map(Entry::machine)

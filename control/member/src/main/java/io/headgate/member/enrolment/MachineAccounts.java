@@ -77,7 +77,11 @@ final class MachineAccounts {
 
     void remove(EnrolledMachine machine) {
         memberOf(machine).ifPresent(info -> await(member.change(new MembershipChange.Remove(info.id()))));
-        change(new AuthChange.DeleteUser(machine.name()));
+        removeUser(machine.name());
+    }
+
+    void removeUser(String name) {
+        change(new AuthChange.DeleteUser(name));
     }
 
     private Optional<MemberInfo> memberOf(EnrolledMachine machine) {
