@@ -14,6 +14,7 @@
 
   <dependencies>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-base</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-subprocess</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-pki</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-pages</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-store</artifactId></dependency>
@@ -30,5 +31,6 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -156,6 +156,23 @@ groups:
         annotations:
           summary: "Store member {{ $labels.instance }} found damage in its page file or log"
           do: "Check the disk. Run headgate store status to see whether the member has repaired the file."
+      # A member that has never made a backup has an interval, but no timestamp.
+      - alert: HeadgateBackupOld
+        expr: >-
+          time() - (headgate_backup_verified_timestamp_seconds or 0 * headgate_backup_interval_seconds)
+          > 2 * headgate_backup_interval_seconds
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: "Store member {{ $labels.instance }} has no verified backup from the last two intervals"
+          do: "Read the reason in the member's log, or on the console's Store page."
+      - alert: HeadgateBackupFailing
+        expr: headgate_backup_failing == 1
+        for: 30m
+        labels: { severity: ticket }
+        annotations:
+          summary: "The scheduled backups of store member {{ $labels.instance }} keep failing"
+          do: "Read the reason in the member's log. Check the destination's free space, or the command."
       - alert: HeadgateMemberInTrouble
         expr: headgate_store_errors > 0 or headgate_store_alarms > 0
         for: 1m

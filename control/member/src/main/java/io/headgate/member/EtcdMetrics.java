@@ -10,6 +10,7 @@ import static io.headgate.telemetry.StatusColumn.flag;
 
 import io.headgate.admin.CertificateExpiry;
 import io.headgate.etcd.MetricsSource;
+import io.headgate.member.backup.BackupRow;
 import io.headgate.process.JvmRow;
 import io.headgate.replica.PeerLinkStats;
 import io.headgate.telemetry.MetricDescriptor;
@@ -93,6 +94,10 @@ record EtcdMetrics(StoreMember member) implements MetricsSource {
     static void add(ScrapeWriter scrape, StoreMember member) {
         List<MemberRow> rows = List.of(MemberRow.of(member));
         scrape.add(MemberRow.RELATION, rows);
+        BackupRow backups = member.backupStatus();
+        if (backups != null) {
+            scrape.add(BackupRow.RELATION, List.of(backups));
+        }
         scrape.add(RELATION, rows);
         scrape.add(PEERS, member.member().peerLinks());
         GrpcMetrics.add(scrape, member.server().methodStats());

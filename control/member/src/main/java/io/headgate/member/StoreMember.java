@@ -2,12 +2,18 @@ package io.headgate.member;
 
 import io.headgate.admin.CertificateExpiry;
 import io.headgate.base.Attempt;
+import io.headgate.base.task.SupervisedTask;
 import io.headgate.etcd.EtcdRequestLimits;
 import io.headgate.etcd.EtcdServer;
 import io.headgate.etcd.EtcdServerSettings;
 import io.headgate.etcd.EtcdServerTls;
 import io.headgate.events.EventStore;
 import io.headgate.events.member.MemberEventStore;
+import io.headgate.member.backup.BackupRow;
+import io.headgate.member.backup.BackupSettings;
+import io.headgate.member.backup.BackupSource;
+import io.headgate.member.backup.BackupWithdrawal;
+import io.headgate.member.backup.ScheduledBackups;
 import io.headgate.member.enrolment.EnrolmentService;
 import io.headgate.member.enrolment.MachineCredentials;
 import io.headgate.pki.FileReloader;
@@ -20,6 +26,7 @@ import io.headgate.replica.RunningMember;
 import io.headgate.replica.disk.DurationHistogram;
 import io.headgate.replica.disk.FileDisk;
 import io.headgate.store.MemberStatus;
+import io.headgate.telemetry.EventLog;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -33,6 +40,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -82,6 +90,11 @@ public final class StoreMember implements AutoCloseable {
     private final Settings settings;
     private final DrainableEventStore events;
     private final @Nullable EnrolmentService enrolment;
+
+    /** Set by {@link #scheduleBackups}, which starts at most one of the two; read by any thread. */
+    private volatile @Nullable ScheduledBackups backups;
+
+    private volatile @Nullable SupervisedTask backupWithdrawal;
 
     private StoreMember(
             Settings settings,
@@ -251,6 +264,28 @@ public final class StoreMember implements AutoCloseable {
         return enrolment;
     }
 
+    /**
+     * Starts the scheduled backups, which end with the member. Call it at most once.
+     *
+     * @param wanted null to withdraw the record of earlier ones
+     * @param nodeDirectory the node's data directory
+     */
+    public void scheduleBackups(@Nullable BackupSettings wanted, Path nodeDirectory, EventLog eventLog) {
+        var source = new BackupSource(
+                settings.identity().self().name(), member, member::backupWithEvents, settings.folder(), nodeDirectory);
+        if (wanted == null) {
+            backupWithdrawal = BackupWithdrawal.start(source);
+        } else {
+            backups = ScheduledBackups.start(wanted, source, eventLog);
+        }
+    }
+
+    /** Returns the status of the scheduled backups, or null if there are none. */
+    public @Nullable BackupRow backupStatus() {
+        ScheduledBackups scheduled = backups;
+        return scheduled == null ? null : scheduled.status();
+    }
+
     public EtcdServer server() {
         return server;
     }
@@ -283,6 +318,8 @@ public final class StoreMember implements AutoCloseable {
 
     @Override
     public void close() {
+        Optional.ofNullable(backups).ifPresent(ScheduledBackups::close);
+        Optional.ofNullable(backupWithdrawal).ifPresent(SupervisedTask::close);
         // Without a quorum the requests would only time out.
         CompletableFuture<Void> drained = events.drain().completeOnTimeout(null, DRAIN_SECONDS, TimeUnit.SECONDS);
         server.close();

@@ -194,6 +194,8 @@ final class MetricsTest {
                 status.put(AccessLogRow.RELATION, new AccessLogRow(0));
                 status.putAll(AccessLogDestinationRow.RELATION, List.of(new AccessLogDestinationRow("-", 1, 0, null)));
                 status.put(ConsoleRow.RELATION, new ConsoleRow(1, 2));
+                var backup = new BackupRecord("a", Instant.EPOCH, Duration.ofHours(1), BackupRecord.DestinationKind.DIRECTORY, null);
+                status.put(BackupRow.RELATION, new BackupRow(backup, 0));
                 status.put(
                         SqlRow.RELATION,
                         new SqlRow(

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import io.headgate.configuration.read.TopLevelReader.Scope;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -79,6 +80,55 @@ class NodeFileTest {
     }
 
     @Test
+    void aSharedConfigurationCannotScheduleBackups() throws IOException {
+        Path file = Files.writeString(folder.resolve("front.yaml"), """
+                listeners: { web: { bind: "127.0.0.1:80" } }
+                hosts: { "*": { routes: [{ respond: { status: 200 } }] } }
+                member: { backups: { interval: 1h, directory: www } }
+                """);
+        ConfigResult result = ConfigReader.readShared(file, Scope.COMPLETE);
+        assertThat(result).isInstanceOf(ConfigResult.Invalid.class);
+        assertThat(result.toString()).contains("this key belongs in a node file");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            files: www                                                            | contains the data directory
+            files: www/backups                                                    | contains the data directory
+            files: www/backups/old                                                | is inside the data directory
+            respond: {}, error-pages: [{ status: [404], file: www/backups/page }] | is inside the data directory
+            """)
+    void theBackupDirectoryIsNeverServed(String route, String problem) throws IOException {
+        Files.createDirectories(folder.resolve("www/backups/old"));
+        Files.createFile(folder.resolve("www/backups/page"));
+        assertThat(serve("directory: elsewhere", route)).isInstanceOf(ConfigResult.Valid.class);
+        assertThat(serve("directory: www/backups", route)).isInstanceOf(ConfigResult.Invalid.class).asString().contains(problem);
+    }
+
+    @Test
+    void theBackupCommandIsNeverServed() throws IOException {
+        Path script = Files.createFile(Files.createDirectory(folder.resolve("www")).resolve("upload"));
+        assertThat(script.toFile().setExecutable(true)).isTrue();
+        assertThat(serve("command: [www/upload, '{file}']", "files: www")).isInstanceOf(ConfigResult.Invalid.class).asString().contains("would let clients download");
+    }
+
+    /** Reads a shared configuration with this route, on a member that exposes www and has these backups. */
+    private ConfigResult serve(String backups, String route) throws IOException {
+        NodeFile node = ((NodeFile.Result.Valid) read("""
+                node: { name: a, expose: www }
+                member: { client: "http://127.0.0.1:1", peer: "http://127.0.0.1:2", backups: { interval: 1h, %s } }
+                store: {}
+                """.formatted(backups)).orElseThrow()).node();
+        String text = """
+                listeners: { web: { bind: "127.0.0.1:80" } }
+                hosts: { "*": { routes: [{ %s }] } }
+                """.formatted(route);
+        return ConfigReader.read(
+                Objects.requireNonNull(YamlReader.read("shared", text, new ProblemCollector())),
+                ReferencedFiles.beside(folder.resolve("node.yaml"), _ -> {}).within(node.files()).exposing(node.exposure()));
+    }
+
+    @Test
     void aConfigurationIsNone() throws IOException {
         assertThat(NodeFile.read(Path.of("../docs/examples/front.yaml"))).isEmpty();
         assertThat(read("hosts: { store.example.com: {} }")).isEmpty();
@@ -104,6 +154,14 @@ class NodeFileTest {
                         + " 1..10485760",
                 "store: {}, member: { cache-bytes: 64 } | cache-bytes: 64 (expected: a number of bytes, at least"
                         + " 1048576",
+                "member: { backups: { directory: b } } | member.backups.interval: required key is missing",
+                "member: { backups: { interval: 1s, directory: b } } | interval: 1s (expected: 10s",
+                "member: { backups: { interval: 1h } } | directory",
+                "member: { backups: { interval: 1h, directory: b, keep: 0 } } | keep: 0 (expected: 1..10000",
+                "member: { backups: { interval: 1h, directory: b, timeout: 1m } } | timeout: requires command",
+                "member: { backups: { interval: 1h, command: [cp, '{file}', b], keep: 2 } } | keep: requires directory",
+                "member: { backups: { interval: 1h, command: [cp, a, b] } } | no argument contains {file}",
+                "member: { backups: { interval: 1h, command: cp a b } } | a list of the program and its arguments",
                 "store: {}, member: { max-txn-ops: 0 } | max-txn-ops: 0 (expected: 1..16384",
                 "store: {}, member: { auth-token-ttl: 1ms } | auth-token-ttl: 1ms (expected: 1s",
                 "node: { name: a }, store: { endpoints: ['a:1'], user: a } | store.user: requires password-file. Set"

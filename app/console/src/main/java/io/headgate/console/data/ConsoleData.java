@@ -66,7 +66,7 @@ public final class ConsoleData {
                 System::nanoTime);
         events = new SharedReading<>(
                 "the events", _ -> newestEvents(), all -> interval(FAST, all.size()), System::nanoTime);
-        members = every(SLOW, "the store's members", _ -> StoreSurvey.read(store().members()));
+        members = every(SLOW, "the store's members", _ -> StoreSurvey.read(store(), clock.instant()));
         absentNodes = every(SLOW, "the list of lost nodes", _ -> NodeRegistry.absent(store().client()));
         history = every(FAST, "the configuration history", previous -> ConfigHistory.read(store().client(), previous));
         drills = every(FAST, "the drills", _ -> DrillActivity.read(store().client()));

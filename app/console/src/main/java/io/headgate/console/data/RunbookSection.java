@@ -18,6 +18,7 @@ public enum RunbookSection {
     NODE_NOT_READY("a-node-is-not-ready"),
     NO_LEADER("the-store-has-no-leader"),
     MEMBER("a-store-member-is-down"),
+    BACKUP("a-scheduled-backup-fails-or-is-overdue"),
     STORE_FULL("writes-fail-with-database-space-exceeded"),
     SQL_SETTINGS("a-setting-does-not-suit-the-sql-database"),
     SCALING("a-pool-does-not-scale"),

@@ -12,6 +12,10 @@ import io.headgate.member.StoreEndpoint;
 import io.headgate.member.StoreText;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import io.headgate.store.Store;
+import io.headgate.base.Attempt;
+import io.headgate.member.backup.BackupRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -23,8 +27,13 @@ import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The members of the store, and the status of each. Neither request needs a quorum. */
-public record StoreSurvey(List<MemberStatus> members) {
+/**
+ * The members of the store, with the status of each, which needs no quorum.
+ *
+ * @param backups those of the members that make any; null without a quorum or the permission to read them
+ * @param time when the survey was taken
+ */
+public record StoreSurvey(List<MemberStatus> members, @Nullable List<BackupRecord> backups, Instant time) {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /** From this share of the quota on, a member's size needs attention. */
@@ -57,17 +66,40 @@ public record StoreSurvey(List<MemberStatus> members) {
     }
 
     /** Queries all members concurrently. Blocks. */
-    static StoreSurvey read(StoreConnectionSettings store) throws IOException {
+    static StoreSurvey read(ConsoleSources.SharedStore shared, Instant now) throws IOException {
+        StoreConnectionSettings store = shared.members();
         List<Member> members = list(store);
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<CompletableFuture<MemberStatus>> statuses = members.stream()
                     .map(member -> CompletableFuture.supplyAsync(() -> status(store, member), threads))
                     .toList();
-            return new StoreSurvey(statuses.stream()
+            List<MemberStatus> all = statuses.stream()
                     .map(CompletableFuture::join)
                     .sorted(Comparator.comparing(MemberStatus::name))
-                    .toList());
+                    .toList();
+            return new StoreSurvey(all, backups(shared.client(), all), now);
         }
+    }
+
+    private static @Nullable List<BackupRecord> backups(Store store, List<MemberStatus> members) {
+        if (members.stream().noneMatch(member -> member.role().equals("leader"))) {
+            return null; // The read would only time out.
+        }
+        List<String> names = members.stream().map(MemberStatus::name).toList();
+        return Attempt.at(() -> BackupRecord.readAll(store)) instanceof Attempt.Made<List<BackupRecord>>(var records)
+                ? records.stream().filter(each -> names.contains(each.member())).toList()
+                : null;
+    }
+
+    /** Returns whether a member's backups are overdue, failing or in order. */
+    public StatusLevel level(BackupRecord backup) {
+        if (backup.lastVerified() == null && backup.lastError() == null) {
+            return StatusLevel.NEUTRAL; // The first one is being made.
+        }
+        if (backup.isOverdue(time)) {
+            return StatusLevel.BAD;
+        }
+        return backup.lastError() == null ? StatusLevel.GOOD : StatusLevel.WARNING;
     }
 
     private static List<Member> list(StoreConnectionSettings store) throws IOException {
@@ -145,6 +177,13 @@ public record StoreSurvey(List<MemberStatus> members) {
                 String title =
                         "Store member " + member.name + (member.status == null ? " is unreachable" : " has a problem");
                 items.add(new AttentionItem(StatusLevel.WARNING, title, member.problem, page, RunbookSection.MEMBER));
+            }
+        }
+        for (BackupRecord backup : Objects.requireNonNullElse(backups, List.<BackupRecord>of())) {
+            StatusLevel level = level(backup);
+            if (level == StatusLevel.BAD || level == StatusLevel.WARNING) {
+                String title = "The backup of " + backup.member() + (level == StatusLevel.BAD ? " is overdue" : " has failed");
+                items.add(new AttentionItem(level, title, Objects.toString(backup.lastError(), ""), page, RunbookSection.BACKUP));
             }
         }
         largest()

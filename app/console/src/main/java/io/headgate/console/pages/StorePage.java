@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The store's members, with the leader, each member's lag, and the size. Stateless. */
+/** The store's members, with the leader, each member's lag, the size and the backups. Stateless. */
 final class StorePage {
     private StorePage() {}
 
@@ -56,7 +56,32 @@ final class StorePage {
                         .number("Applied entry", known(status -> Cell.of(status.getRaftAppliedIndex())))
                         .number("Lag", known(status -> Cell.of(store.lag(status))))
                         .number("Size", known(status -> Cell.of(Formats.bytes(status.getDbSize()))))
-                        .number("Without history", known(status -> Cell.of(Formats.bytes(status.getDbSizeInUse())))));
+                        .number("Without history", known(status -> Cell.of(Formats.bytes(status.getDbSizeInUse())))))
+                .add(backups(request, store));
+    }
+
+    private static DataTable<BackupRecord> backups(PageRequest request, StoreSurvey store) {
+        List<BackupRecord> backups = store.backups();
+        return new DataTable<>("Scheduled backups", backups == null ? List.<BackupRecord>of() : backups)
+                .keyedBy(BackupRecord::member)
+                .ifEmpty(backups == null
+                        ? "Unknown: the store has no quorum, or this node may not read them. Use a member's console."
+                        : "No member has member.backups in its node file.")
+                .column("Member", backup -> Cell.of(backup.member()))
+                .column("State", backup -> Cell.badge(store.level(backup), state(store.level(backup)))
+                        .withNote(Objects.toString(backup.lastError(), "")))
+                .column("Last verified", backup -> request.time(backup.lastVerified()))
+                .column("Interval", backup -> Cell.of(UnitText.duration(backup.interval())))
+                .column("Destination", backup -> Cell.of(backup.destination().toString()));
+    }
+
+    private static String state(StatusLevel level) {
+        return switch (level) {
+            case BAD -> "overdue";
+            case WARNING -> "failing";
+            case NEUTRAL -> "pending";
+            case GOOD -> "current";
+        };
     }
 
     private static Cell size(StatusResponse status) {

@@ -26,6 +26,7 @@ import io.headgate.configuration.model.PoolConfig;
 import io.headgate.handover.HandoverClient;
 import io.headgate.member.MemberRow;
 import io.headgate.member.StoreMember;
+import io.headgate.member.backup.BackupRow;
 import io.headgate.node.status.NodeState;
 import io.headgate.node.status.NodeState.Phase;
 import io.headgate.node.status.NodeStatus;
@@ -357,6 +358,10 @@ public final class NodeAdmin implements NodeComponent, AdminEndpoint {
         NodeState.InForce active = now.inForce();
         var reported = new StatusRows(active == null ? null : active.configuration());
         components.forEach(component -> component.report(reported));
+        StoreMember store = member == null ? null : member.running();
+        if (store != null) {
+            reported.put(BackupRow.RELATION, store.backupStatus());
+        }
         reported.putAll(TaskRow.RELATION, tasks.status());
         return new NodeStatus(
                 file.toString(),

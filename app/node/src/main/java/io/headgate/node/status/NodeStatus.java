@@ -29,6 +29,7 @@ import io.headgate.drill.run.ReadinessStatus;
 import io.headgate.fleet.membership.SharedConfigRow;
 import io.headgate.fleet.secrets.SealingKeyStatus;
 import io.headgate.kubernetes.node.KubernetesRow;
+import io.headgate.member.backup.BackupRow;
 import io.headgate.node.dns.DnsRow;
 import io.headgate.node.kernel.KernelEndpointRow;
 import io.headgate.node.sites.SiteStatusRow;
@@ -164,6 +165,10 @@ public record NodeStatus(
                             "Embedded store member; null if the node has none.",
                             EmbeddedMemberRow.RELATION,
                             NodeStatus::member),
+                    reportedPart(
+                            "backups",
+                            "Scheduled backups of the store member; null if it makes none.",
+                            BackupRow.RELATION),
                     part(
                             "rejected",
                             "Latest configuration rejected since the active one was applied; null if there is"

@@ -102,6 +102,27 @@ tests:
         eval_time: 10m
         exp_samples: [{ labels: '{alertname="HeadgateMemberBehind",instance="c"}', value: 1 }]
 
+  - name: a backup fires after two intervals or if there never was one, and one failed attempt does not
+    interval: 1m
+    input_series:
+      - { series: 'headgate_backup_interval_seconds{instance="current"}', values: 600x60 }
+      - { series: 'headgate_backup_verified_timestamp_seconds{instance="current"}', values: 0+60x60 }
+      - { series: 'headgate_backup_failing{instance="current"}', values: 0x50 1x3 0x5 }
+      - { series: 'headgate_backup_interval_seconds{instance="stuck"}', values: 600x60 }
+      - { series: 'headgate_backup_verified_timestamp_seconds{instance="stuck"}', values: 0+60x15 900x44 }
+      - { series: 'headgate_backup_failing{instance="stuck"}', values: 0x20 1x39 }
+      - { series: 'headgate_backup_interval_seconds{instance="never"}', values: 600x60 }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 45m
+        exp_samples: [{ labels: '{alertname="HeadgateBackupOld",instance="never"}', value: 1 }]
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 54m
+        exp_samples:
+          - { labels: '{alertname="HeadgateBackupOld",instance="never"}', value: 1 }
+          - { labels: '{alertname="HeadgateBackupOld",instance="stuck"}', value: 1 }
+          - { labels: '{alertname="HeadgateBackupFailing",instance="stuck"}', value: 1 }
+
   - name: paused autoscaling fires, and a manual override does not
     interval: 1m
     input_series:

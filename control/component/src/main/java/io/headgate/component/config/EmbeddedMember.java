@@ -71,6 +71,7 @@ public final class EmbeddedMember implements AutoCloseable {
                         + BoundAddresses.shown(opened.clientAddress()) + "; "
                         + StoreText.sizes(opened),
                 fields(entry("member", name)));
+        opened.scheduleBackups(its.backups(), data, events);
         var _ = opened.member().removed().thenRun(() -> end("it was removed from its cluster"));
     }
 

@@ -10,6 +10,7 @@ import io.headgate.member.StoreConnectionSettings;
 import io.headgate.member.StoreEndpoint;
 import io.headgate.member.StoreMember;
 import io.headgate.member.TlsFiles;
+import io.headgate.member.backup.BackupSettings;
 import io.headgate.replica.HistoryRetention;
 import io.headgate.replica.RunningMember;
 import java.io.IOException;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * @param retention which history is forgotten without being asked
  * @param progressInterval time between progress notifications for an idle watch
  * @param limits on the size of client requests and the age of their tokens
+ * @param backups null if it makes no scheduled backups
  */
 public record MemberConfig(
         URI client,
@@ -52,7 +54,8 @@ public record MemberConfig(
         long cacheBytes,
         HistoryRetention retention,
         Duration progressInterval,
-        EtcdRequestLimits limits) {
+        EtcdRequestLimits limits,
+        @Nullable BackupSettings backups) {
     private static final String DIRECTORY = "store";
 
     /** Asks this very member. */

@@ -38,6 +38,7 @@ import io.headgate.member.MemberValues;
 import io.headgate.member.StoreConnectionSettings;
 import io.headgate.member.StoreEndpoint;
 import io.headgate.member.TlsFiles;
+import io.headgate.member.backup.BackupSettings;
 import io.headgate.member.enrolment.MachineCredentials;
 import io.headgate.pki.PemFile;
 import io.headgate.pki.TrustedCas;
@@ -496,6 +497,8 @@ public record NodeFile(
                     Objects.requireNonNullElse(
                             section.read("auth-token-ttl", value -> value.duration(MemberValues.AUTH_TOKEN_TTLS)),
                             EtcdRequestLimits.AUTH_TOKEN_TTL));
+            BackupSettings backups =
+                    section.read("backups", value -> value.object(new BackupSettingsReader(this.files)::read));
             if (section.has("join") && section.has("cluster")) {
                 section.conflict(
                         "join",
@@ -518,7 +521,8 @@ public record NodeFile(
                             cacheBytes == null ? MemberValues.DEFAULT_CACHE_BYTES : cacheBytes,
                             retention == null ? new HistoryRetention.All() : retention,
                             progressInterval == null ? EtcdServerSettings.PROGRESS_INTERVAL : progressInterval,
-                            limits);
+                            limits,
+                            backups);
         }
 
         /** Reads a value that may be written as a number, with or without quotes. */
@@ -667,9 +671,22 @@ public record NodeFile(
         if (outboundProxy != null && outboundProxy.passwordFile() != null) {
             keys.add(outboundProxy.passwordFile());
         }
-        Path memberData = member == null ? null : member.data();
-        return new ExposurePolicy(
-                exposed, memberData == null ? List.of() : List.of(memberData), keys, Path.of(exposed.own()));
+        List<Path> directories = new ArrayList<>();
+        if (member != null && member.data() != null) {
+            directories.add(member.data());
+        }
+        BackupSettings backups = member == null ? null : member.backups();
+        switch (backups == null ? null : backups.destination()) {
+            case BackupSettings.Destination.Directory directory -> directories.add(directory.path());
+            // A script may hold the credentials of its destination.
+            case BackupSettings.Destination.Command command -> {
+                if (command.words().getFirst().startsWith("/")) {
+                    keys.add(Path.of(command.words().getFirst()));
+                }
+            }
+            case null -> {}
+        }
+        return new ExposurePolicy(exposed, directories, keys, Path.of(exposed.own()));
     }
 
     /** Without a file of its own, the key is in that of the certificate. */

@@ -376,8 +376,7 @@ public record ReferencedFiles(
      *
      * @param example such a list, for messages
      */
-    @Nullable
-    List<String> command(YamlValue value, String example) {
+    public @Nullable List<String> command(YamlValue value, String example) {
         String expected = "a list of the program and its arguments, such as " + example;
         if (value.isEmptyList()) {
             return value.error(Kind.VALUE, "the list is empty (expected: " + expected + ")");

@@ -69,7 +69,7 @@ public final class TopLevelReader {
     }
 
     public @Nullable Configuration read(YamlSection top) {
-        top.notHere("this key belongs in a node file, not in the configuration", "store", "node");
+        top.notHere("this key belongs in a node file, not in the configuration", "store", "node", "member");
         var objects = new NamedObjectsReader(top);
         return objects.<@Nullable Configuration>withMaps(files, () -> read(top, objects));
     }

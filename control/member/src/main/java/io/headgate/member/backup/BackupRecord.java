@@ -1,5 +1,6 @@
 package io.headgate.member.backup;
 
+import io.headgate.base.Attempt;
 import io.headgate.base.Json;
 import io.headgate.store.Bytes;
 import io.headgate.store.KeyRange;
@@ -10,7 +11,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
 
 /**
  * The state of one member's scheduled backups, which the member publishes as JSON under {@code
@@ -80,12 +80,10 @@ public record BackupRecord(
 
     private static BackupRecord decode(KeyValue entry) {
         String member = entry.key().text().substring(ROOT.length());
-        Stored stored;
-        try {
-            stored = Json.read(entry.value().toArray(), Stored.class);
-        } catch (JacksonException _) {
-            stored = null;
-        }
+        Stored stored = Attempt.at(() -> Json.read(entry.value().toArray(), Stored.class))
+                        instanceof Attempt.Made<Stored>(Stored parsed)
+                ? parsed
+                : null;
         if (stored == null) {
             return new BackupRecord(
                     member, null, Duration.ZERO, DestinationKind.DIRECTORY, "the stored record is not valid");
