@@ -31,6 +31,5 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -81,6 +81,8 @@ public final class StoreMember implements AutoCloseable {
     /** As long as the server gives its own calls. */
     private static final int DRAIN_SECONDS = 5;
 
+    private static final Duration BACKUP_STORE_TIMEOUT = Duration.ofSeconds(5);
+
     private final EventLoopGroup group;
     private final EventLoop loop;
     private final FileDisk disk;
@@ -272,7 +274,12 @@ public final class StoreMember implements AutoCloseable {
      */
     public void scheduleBackups(@Nullable BackupSettings wanted, Path nodeDirectory, EventLog eventLog) {
         var source = new BackupSource(
-                settings.identity().self().name(), member, member::backupWithEvents, settings.folder(), nodeDirectory);
+                settings.identity().self().name(),
+                member,
+                member::backupWithEvents,
+                settings.folder(),
+                nodeDirectory,
+                BACKUP_STORE_TIMEOUT);
         if (wanted == null) {
             backupWithdrawal = BackupWithdrawal.start(source);
         } else {

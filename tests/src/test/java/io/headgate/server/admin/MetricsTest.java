@@ -9,6 +9,8 @@ import io.headgate.fleet.membership.SharedConfigRow;
 import io.headgate.fleet.secrets.FleetSecrets;
 import io.headgate.fleet.secrets.SealingKeyStatus;
 import io.headgate.kubernetes.node.KubernetesRow;
+import io.headgate.member.backup.BackupRecord;
+import io.headgate.member.backup.BackupRow;
 import io.headgate.node.sites.SiteStatusRow;
 import io.headgate.node.sql.SqlRow;
 import io.headgate.node.status.AccessLogDestinationRow;
@@ -29,6 +31,8 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -194,7 +198,8 @@ final class MetricsTest {
                 status.put(AccessLogRow.RELATION, new AccessLogRow(0));
                 status.putAll(AccessLogDestinationRow.RELATION, List.of(new AccessLogDestinationRow("-", 1, 0, null)));
                 status.put(ConsoleRow.RELATION, new ConsoleRow(1, 2));
-                var backup = new BackupRecord("a", Instant.EPOCH, Duration.ofHours(1), BackupRecord.DestinationKind.DIRECTORY, null);
+                var backup = new BackupRecord(
+                        "a", Instant.EPOCH, Duration.ofHours(1), BackupRecord.DestinationKind.DIRECTORY, null);
                 status.put(BackupRow.RELATION, new BackupRow(backup, 0));
                 status.put(
                         SqlRow.RELATION,

@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.base.HostName;
 import io.headgate.component.config.NodeFile;
+import io.headgate.configuration.ConfigReader;
+import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.file.AllowedDirectories;
 import io.headgate.configuration.objects.ConfigObjects;
+import io.headgate.configuration.read.ReferencedFiles;
+import io.headgate.configuration.read.TopLevelReader.Scope;
 import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
@@ -18,7 +22,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import io.headgate.configuration.read.TopLevelReader.Scope;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -102,14 +105,21 @@ class NodeFileTest {
         Files.createDirectories(folder.resolve("www/backups/old"));
         Files.createFile(folder.resolve("www/backups/page"));
         assertThat(serve("directory: elsewhere", route)).isInstanceOf(ConfigResult.Valid.class);
-        assertThat(serve("directory: www/backups", route)).isInstanceOf(ConfigResult.Invalid.class).asString().contains(problem);
+        assertThat(serve("directory: www/backups", route))
+                .isInstanceOf(ConfigResult.Invalid.class)
+                .asString()
+                .contains(problem);
     }
 
     @Test
     void theBackupCommandIsNeverServed() throws IOException {
-        Path script = Files.createFile(Files.createDirectory(folder.resolve("www")).resolve("upload"));
+        Path script =
+                Files.createFile(Files.createDirectory(folder.resolve("www")).resolve("upload"));
         assertThat(script.toFile().setExecutable(true)).isTrue();
-        assertThat(serve("command: [www/upload, '{file}']", "files: www")).isInstanceOf(ConfigResult.Invalid.class).asString().contains("would let clients download");
+        assertThat(serve("command: [www/upload, '{file}']", "files: www"))
+                .isInstanceOf(ConfigResult.Invalid.class)
+                .asString()
+                .contains("would let clients download");
     }
 
     /** Reads a shared configuration with this route, on a member that exposes www and has these backups. */
@@ -125,7 +135,9 @@ class NodeFileTest {
                 """.formatted(route);
         return ConfigReader.read(
                 Objects.requireNonNull(YamlReader.read("shared", text, new ProblemCollector())),
-                ReferencedFiles.beside(folder.resolve("node.yaml"), _ -> {}).within(node.files()).exposing(node.exposure()));
+                ReferencedFiles.beside(folder.resolve("node.yaml"), _ -> {})
+                        .within(node.files())
+                        .exposing(node.exposure()));
     }
 
     @Test

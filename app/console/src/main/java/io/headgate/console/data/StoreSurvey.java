@@ -1,6 +1,7 @@
 package io.headgate.console.data;
 
 import io.grpc.StatusRuntimeException;
+import io.headgate.base.Attempt;
 import io.headgate.etcd.EtcdConnection;
 import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.Member;
@@ -10,12 +11,11 @@ import io.headgate.etcd.EtcdProto.StatusResponse;
 import io.headgate.member.StoreConnectionSettings;
 import io.headgate.member.StoreEndpoint;
 import io.headgate.member.StoreText;
+import io.headgate.member.backup.BackupRecord;
+import io.headgate.store.Store;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import io.headgate.store.Store;
-import io.headgate.base.Attempt;
-import io.headgate.member.backup.BackupRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * @param backups those of the members that make any; null without a quorum or the permission to read them
  * @param time when the survey was taken
  */
-public record StoreSurvey(List<MemberStatus> members, @Nullable List<BackupRecord> backups, Instant time) {
+public record StoreSurvey(
+        List<MemberStatus> members, @Nullable List<BackupRecord> backups, Instant time) {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /** From this share of the quota on, a member's size needs attention. */
@@ -182,8 +183,10 @@ public record StoreSurvey(List<MemberStatus> members, @Nullable List<BackupRecor
         for (BackupRecord backup : Objects.requireNonNullElse(backups, List.<BackupRecord>of())) {
             StatusLevel level = level(backup);
             if (level == StatusLevel.BAD || level == StatusLevel.WARNING) {
-                String title = "The backup of " + backup.member() + (level == StatusLevel.BAD ? " is overdue" : " has failed");
-                items.add(new AttentionItem(level, title, Objects.toString(backup.lastError(), ""), page, RunbookSection.BACKUP));
+                String title =
+                        "The backup of " + backup.member() + (level == StatusLevel.BAD ? " is overdue" : " has failed");
+                items.add(new AttentionItem(
+                        level, title, Objects.toString(backup.lastError(), ""), page, RunbookSection.BACKUP));
             }
         }
         largest()

@@ -1,5 +1,6 @@
 package io.headgate.console.pages;
 
+import io.headgate.base.UnitText;
 import io.headgate.console.data.StatusLevel;
 import io.headgate.console.data.StoreSurvey;
 import io.headgate.console.data.StoreSurvey.MemberStatus;
@@ -10,7 +11,9 @@ import io.headgate.console.view.DataTable;
 import io.headgate.console.view.Formats;
 import io.headgate.console.view.PageView;
 import io.headgate.etcd.EtcdProto.StatusResponse;
+import io.headgate.member.backup.BackupRecord;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -64,12 +67,15 @@ final class StorePage {
         List<BackupRecord> backups = store.backups();
         return new DataTable<>("Scheduled backups", backups == null ? List.<BackupRecord>of() : backups)
                 .keyedBy(BackupRecord::member)
-                .ifEmpty(backups == null
-                        ? "Unknown: the store has no quorum, or this node may not read them. Use a member's console."
-                        : "No member has member.backups in its node file.")
+                .ifEmpty(
+                        backups == null
+                                ? "Unknown: the store has no quorum, or this node may not read them. Use a member's console."
+                                : "No member has member.backups in its node file.")
                 .column("Member", backup -> Cell.of(backup.member()))
-                .column("State", backup -> Cell.badge(store.level(backup), state(store.level(backup)))
-                        .withNote(Objects.toString(backup.lastError(), "")))
+                .column(
+                        "State",
+                        backup -> Cell.badge(store.level(backup), state(store.level(backup)))
+                                .withNote(Objects.toString(backup.lastError(), "")))
                 .column("Last verified", backup -> request.time(backup.lastVerified()))
                 .column("Interval", backup -> Cell.of(UnitText.duration(backup.interval())))
                 .column("Destination", backup -> Cell.of(backup.destination().toString()));

@@ -15,21 +15,21 @@ import java.util.function.Supplier;
  * @param withEvents starts a backup that includes the stored events
  * @param storeDirectory the member's data directory
  * @param nodeDirectory the node's data directory
+ * @param timeout of one request to the store
  */
 public record BackupSource(
         String name,
         Member member,
         Supplier<CompletableFuture<BackupWriter>> withEvents,
         Path storeDirectory,
-        Path nodeDirectory) {
-    private static final Duration STORE_TIMEOUT = Duration.ofSeconds(5);
-
+        Path nodeDirectory,
+        Duration timeout) {
     /** Returns the directory for the schedule, and for a backup while a command copies it. */
     Path workDirectory() {
         return nodeDirectory.resolve("backup-schedule");
     }
 
     Store store() {
-        return new MemberStore(member, STORE_TIMEOUT);
+        return new MemberStore(member, timeout);
     }
 }

@@ -20,34 +20,40 @@ public final class BackupWithdrawal {
 
     /** Returns the task that does so, or null if there is nothing to delete. */
     public static @Nullable SupervisedTask start(BackupSource source) {
-        KeyRange key = KeyRange.of(BackupRecord.key(source.name()));
-        Path schedule = source.workDirectory().resolve(BackupScheduleFile.NAME);
         // The file covers a record that is still in the log, and the key one that was restored on a new machine.
-        if (!Files.exists(schedule) && !isStored(source, key)) {
+        if (!Files.exists(schedule(source)) && !isStored(source)) {
             return null;
         }
-        SupervisedTask task = new TaskSupervisor().task("backup-withdrawal", () -> withdraw(source, key, schedule));
+        SupervisedTask task = new TaskSupervisor().task("backup-withdrawal", () -> withdraw(source));
         task.wake();
         return task;
     }
 
     /** A damaged page must not keep the member from starting. */
-    private static boolean isStored(BackupSource source, KeyRange key) {
+    private static boolean isStored(BackupSource source) {
         return Attempt.at(() -> source.member()
                                 .keyspace()
-                                .first(key, /* at= */ 0, /* limit= */ 1)
+                                .first(key(source), /* at= */ 0, /* limit= */ 1)
                                 .size())
                         instanceof Attempt.Made<Integer>(Integer count)
                 && count > 0;
     }
 
-    private static Duration withdraw(BackupSource source, KeyRange key, Path schedule) throws IOException {
+    static Duration withdraw(BackupSource source) throws IOException {
         try (Store store = source.store()) {
-            store.delete(key);
+            store.delete(key(source));
         } catch (Unavailable _) {
             return RETRY;
         }
-        Files.deleteIfExists(schedule);
+        Files.deleteIfExists(schedule(source));
         return SupervisedTask.UNTIL_WOKEN;
+    }
+
+    private static KeyRange key(BackupSource source) {
+        return KeyRange.of(BackupRecord.key(source.name()));
+    }
+
+    private static Path schedule(BackupSource source) {
+        return source.workDirectory().resolve(BackupScheduleFile.NAME);
     }
 }

@@ -15,8 +15,10 @@ class BackupPolicyTest {
     @Test
     void aBackupIsDueAtOnceAndThenOneIntervalAfterTheLast() {
         assertThat(BackupSchedule.NEW.untilDue(NOON, HOUR)).isZero();
-        assertThat(BackupSchedule.verified(NOON).untilDue(NOON.plusSeconds(600), HOUR)).hasMinutes(50);
-        assertThat(BackupSchedule.verified(NOON).untilDue(NOON.plus(Duration.ofDays(9)), HOUR)).isZero();
+        assertThat(BackupSchedule.verified(NOON).untilDue(NOON.plusSeconds(600), HOUR))
+                .hasMinutes(50);
+        assertThat(BackupSchedule.verified(NOON).untilDue(NOON.plus(Duration.ofDays(9)), HOUR))
+                .isZero();
     }
 
     @Test
@@ -34,7 +36,8 @@ class BackupPolicyTest {
     @Test
     void aTimeInTheFutureNeitherDelaysABackupNorLooksFresh() {
         Instant later = NOON.plus(Duration.ofDays(365));
-        BackupSchedule schedule = BackupSchedule.verified(later).failed(later, "error").at(NOON);
+        BackupSchedule schedule =
+                BackupSchedule.verified(later).failed(later, "error").at(NOON);
         assertThat(schedule.lastVerified()).isNull();
         assertThat(schedule.untilDue(NOON, HOUR)).isZero();
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.headgate.base.PrivateFiles;
-import io.headgate.base.task.SupervisedTask;
 import io.headgate.member.backup.BackupSettings.Destination;
 import io.headgate.member.enrolment.AccessProfile;
 import io.headgate.store.BackupScanner;
@@ -14,7 +13,6 @@ import io.headgate.store.Bytes;
 import io.headgate.store.EphemeralMember;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
-import io.headgate.testkit.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -25,6 +23,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -43,6 +42,7 @@ class ScheduledBackupsTest {
 
     private final EphemeralMember member = new EphemeralMember();
     private final EventLog events = new EventLog(InstantSource.system());
+    private Duration timeout = HOUR;
     private Instant now = Instant.parse("2030-01-02T12:00:00Z");
     private Supplier<CompletableFuture<BackupWriter>> withEvents = member::backup;
 
@@ -52,7 +52,7 @@ class ScheduledBackupsTest {
     }
 
     private BackupSource source() {
-        return new BackupSource("a", member, () -> withEvents.get(), folder, folder.resolve("data"));
+        return new BackupSource("a", member, () -> withEvents.get(), folder, folder.resolve("data"), timeout);
     }
 
     private Path directory() {
@@ -60,7 +60,8 @@ class ScheduledBackupsTest {
     }
 
     private ScheduledBackups start(Destination destination) {
-        return new ScheduledBackups(new BackupSettings(HOUR, destination, /* includesEvents= */ true), source(), events, () -> now);
+        return new ScheduledBackups(
+                new BackupSettings(HOUR, destination, /* includesEvents= */ true), source(), events, () -> now);
     }
 
     private ScheduledBackups keeping(int keep) {
@@ -100,11 +101,13 @@ class ScheduledBackupsTest {
 
         Path file = directory().resolve(files(directory()).getFirst());
         try (InputStream input = Files.newInputStream(file)) {
-            assertThat(BackupScanner.scan(input, BackupVisitor.NONE).header().revision()).isGreaterThanOrEqualTo(revision);
+            assertThat(BackupScanner.scan(input, BackupVisitor.NONE).header().revision())
+                    .isGreaterThanOrEqualTo(revision);
         }
         assertThat(PrivateFiles.isPrivate(file)).isTrue();
         assertThat(PrivateFiles.isPrivate(directory())).isTrue();
-        assertThat(records()).containsExactly(new BackupRecord("a", now, HOUR, BackupRecord.DestinationKind.DIRECTORY, null));
+        assertThat(records())
+                .containsExactly(new BackupRecord("a", now, HOUR, BackupRecord.DestinationKind.DIRECTORY, null));
     }
 
     @Test
@@ -131,7 +134,9 @@ class ScheduledBackupsTest {
             stepAfter(HOUR, backups);
         }
 
-        assertThat(files(directory())).containsAll(others).filteredOn(name -> !others.contains(name))
+        assertThat(files(directory()))
+                .containsAll(others)
+                .filteredOn(name -> !others.contains(name))
                 .map(name -> name.substring(0, 13))
                 .containsExactly("a-20300102T15", "a-20300102T16");
     }
@@ -180,6 +185,8 @@ class ScheduledBackupsTest {
         Instant first = now;
 
         member.cutOff();
+        timeout = Duration.ofMillis(1);
+        backups = keeping(1);
         stepAfter(HOUR, backups);
         stepAfter(HOUR.multipliedBy(2), backups);
 
@@ -225,7 +232,9 @@ class ScheduledBackupsTest {
         ScheduledBackups backups = start(script("echo token-123; cp \"$1\" backups/ || exit 3", HOUR));
         Path outgoing = source().workDirectory().resolve("outgoing");
         backups.step();
-        assertThat(records()).containsExactly(new BackupRecord("a", null, HOUR, BackupRecord.DestinationKind.COMMAND, "the command exited with code 3"));
+        assertThat(records())
+                .containsExactly(new BackupRecord(
+                        "a", null, HOUR, BackupRecord.DestinationKind.COMMAND, "the command exited with code 3"));
         assertThat(problems()).singleElement().asString().contains("token-123");
         assertThat(outgoing).isEmptyDirectory();
 
@@ -241,8 +250,11 @@ class ScheduledBackupsTest {
         String text = "while :; do sleep 1; done # " + folder;
         start(script(text, Duration.ofMillis(100))).step();
         assertThat(records().getFirst().lastError()).isEqualTo("the command timed out after 100ms");
-        Await.until("the end of the command", () -> ProcessHandle.current().children()
-                .noneMatch(child -> child.info().commandLine().orElse("").contains(text)));
+        for (ProcessHandle child : ProcessHandle.current().children().toList()) {
+            if (child.info().commandLine().orElse("").contains(text)) {
+                assertThat(child.onExit()).succeedsWithin(Duration.ofSeconds(30));
+            }
+        }
     }
 
     @Test
@@ -253,9 +265,9 @@ class ScheduledBackupsTest {
         keeping(1).step();
         assertThat(records()).map(BackupRecord::member).containsExactly("a");
 
-        try (SupervisedTask _ = BackupWithdrawal.start(source())) {
-            Await.until("the withdrawal", () -> files(source().workDirectory()).isEmpty());
-        }
+        Objects.requireNonNull(BackupWithdrawal.start(source())).close();
+        BackupWithdrawal.withdraw(source());
+        assertThat(BackupWithdrawal.start(source())).isNull();
         assertThat(records()).isEmpty();
     }
 
