@@ -261,7 +261,7 @@ public final class NodeRuntime {
                 traffic::evidence, done -> events.publish(NodeEvent.Kind.SITE, done.words()));
         return new SharedConfigSource(
                 identity,
-                nodeFile::now,
+                nodeFile::overrides,
                 settings.kubernetes() == null ? Scope.COMPLETE : Scope.BASE,
                 traffic,
                 List.of(failover),
@@ -288,7 +288,7 @@ public final class NodeRuntime {
     private Optional<Configuration> preview(ConfigSource source) {
         Optional<ConfigResult> result = nodeConfig == null
                 ? Optional.of(source.read(_ -> {}, new ConfigCache()))
-                : new SharedConfigReader(nodeConfig::now, Scope.COMPLETE, settings.file(), settings.data())
+                : new SharedConfigReader(nodeConfig::overrides, Scope.COMPLETE, settings.file(), settings.data())
                         .readLocalCopy();
         return result.orElse(null) instanceof ConfigResult.Valid valid
                 ? Optional.of(valid.configuration())

@@ -33,7 +33,7 @@ class NodeConfigWatcherTest {
     @TempDir
     Path folder;
 
-    private final StoreLoopback ports = StoreLoopback.of(2);
+    private final StoreLoopback ports = StoreLoopback.of(3);
 
     /** Closed in the reverse order. */
     private final List<AutoCloseable> running = new ArrayList<>();
@@ -131,6 +131,30 @@ class NodeConfigWatcherTest {
         assertThat(RunningStore.headgate("apply", front.toString(), "--wait", "0s", "--endpoints", store.endpoint)
                         .out())
                 .startsWith("revision ");
+    }
+
+    @Test
+    void aMemberMakesBackupsAndKeepsTheirDirectoryProtectedUntilItRestarts() throws Exception {
+        String member = """
+                node: { name: a, expose: www }
+                member: { client: "http://%s", peer: "http://127.0.0.1:%d", backups: { interval: 1h, directory: www } }
+                store: {}
+                """.formatted(address(1), ports.peer(1).getPort());
+        write(member, "a");
+        LiveCommand node = start();
+        node.await("was verified and saved in " + folder.resolve("www"));
+        node.await("admin: http://" + address(0));
+        assertThat(metrics("a").body()).containsOnlyOnce("\nheadgate_backup_verified_timestamp_seconds ");
+
+        write(member.replace("directory: www", "directory: elsewhere"), "a", "b");
+        node.await("node.yaml: changes to member.backups take effect only after a restart");
+        node.await("admin: accepted admin tokens: a (read), b (read)");
+        Path front = Files.writeString(folder.resolve("front.yaml"), """
+                listeners: { web: { bind: "%s" } }
+                hosts: { "*": { routes: [{ files: www }] } }
+                """.formatted(address(2)));
+        RunningStore.headgate("apply", front.toString(), "--wait", "0s", "--endpoints", address(1));
+        node.await("would let clients download the backups");
     }
 
     @Test

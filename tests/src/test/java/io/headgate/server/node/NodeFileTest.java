@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeFileTest {
     @TempDir
@@ -96,19 +97,44 @@ class NodeFileTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            files: www                                                            | contains the data directory
-            files: www/backups                                                    | contains the data directory
-            files: www/backups/old                                                | is inside the data directory
-            respond: {}, error-pages: [{ status: [404], file: www/backups/page }] | is inside the data directory
+            www/backups | files: www                                                    | download the backups
+            www/backups | files: www/backups                                            | download the backups
+            www/backups | files: www/backups/old                                        | inside the backup directory
+            www/backups | files: www/link                                               | download the backups
+            www/backups | files: { root: www/site, symlinks: [www/backups] }            | download the backups
+            www/backups | respond: {}, error-pages: [{ status: [404], file: www/link/a }] | inside the backup directory
+            www/link    | files: www/backups                                            | download the backups
+            www/new/b   | files: www                                                    | download the backups
+            dangling/b  | files: www                                                    | download the backups
             """)
-    void theBackupDirectoryIsNeverServed(String route, String problem) throws IOException {
+    void theBackupDirectoryIsNeverServed(String directory, String route, String problem) throws IOException {
         Files.createDirectories(folder.resolve("www/backups/old"));
-        Files.createFile(folder.resolve("www/backups/page"));
+        Files.createFile(folder.resolve("www/backups/a"));
+        Files.createSymbolicLink(folder.resolve("www/link"), Path.of("backups"));
+        Files.createSymbolicLink(folder.resolve("dangling"), Path.of("www/missing"));
         assertThat(serve("directory: elsewhere", route)).isInstanceOf(ConfigResult.Valid.class);
-        assertThat(serve("directory: www/backups", route))
+        assertThat(serve("directory: " + directory, route))
                 .isInstanceOf(ConfigResult.Invalid.class)
                 .asString()
                 .contains(problem);
+    }
+
+    /** An error about a file's content would quote it. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "dns: { bind: '127.0.0.1:53', zones: { example.com: { file: link/a } } }",
+                "maps: { m: { key: '${host}', file: link/a } }",
+                "access-log: { path: link/a }"
+            })
+    void noFileInTheBackupDirectoryIsReadOrWritten(String section) throws IOException {
+        Files.writeString(Files.createDirectory(folder.resolve("backups")).resolve("a"), "top-secret");
+        Files.createSymbolicLink(folder.resolve("link"), Path.of("backups"));
+        assertThat(serve("directory: backups", "respond: {}", section))
+                .isInstanceOf(ConfigResult.Invalid.class)
+                .asString()
+                .contains("inside the backup directory")
+                .doesNotContain("top-secret");
     }
 
     @Test
@@ -123,7 +149,7 @@ class NodeFileTest {
     }
 
     /** Reads a shared configuration with this route, on a member that exposes www and has these backups. */
-    private ConfigResult serve(String backups, String route) throws IOException {
+    private ConfigResult serve(String backups, String route, String... sections) throws IOException {
         NodeFile node = ((NodeFile.Result.Valid) read("""
                 node: { name: a, expose: www }
                 member: { client: "http://127.0.0.1:1", peer: "http://127.0.0.1:2", backups: { interval: 1h, %s } }
@@ -132,7 +158,7 @@ class NodeFileTest {
         String text = """
                 listeners: { web: { bind: "127.0.0.1:80" } }
                 hosts: { "*": { routes: [{ %s }] } }
-                """.formatted(route);
+                """.formatted(route) + String.join("\n", sections);
         return ConfigReader.read(
                 Objects.requireNonNull(YamlReader.read("shared", text, new ProblemCollector())),
                 ReferencedFiles.beside(folder.resolve("node.yaml"), _ -> {})

@@ -69,7 +69,8 @@ final class StorePage {
                 .keyedBy(BackupRecord::member)
                 .ifEmpty(
                         backups == null
-                                ? "Unknown: the store has no quorum, or this node may not read them. Use a member's console."
+                                ? "Unknown: the store has no quorum, or this node may not read them."
+                                        + " Use a member's console."
                                 : "No member has member.backups in its node file.")
                 .column("Member", backup -> Cell.of(backup.member()))
                 .column(

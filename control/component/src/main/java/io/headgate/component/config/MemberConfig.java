@@ -58,6 +58,25 @@ public record MemberConfig(
         @Nullable BackupSettings backups) {
     private static final String DIRECTORY = "store";
 
+    MemberConfig withoutBackups() {
+        return new MemberConfig(
+                client,
+                peer,
+                advertisedClient,
+                advertisedPeer,
+                cluster,
+                join,
+                files,
+                login,
+                data,
+                quotaBytes,
+                cacheBytes,
+                retention,
+                progressInterval,
+                limits,
+                /* backups= */ null);
+    }
+
     /** Asks this very member. */
     public StoreConnectionSettings access() {
         boolean isTls = isTls(client);

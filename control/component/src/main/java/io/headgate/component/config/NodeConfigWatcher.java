@@ -5,13 +5,19 @@ import static java.util.Map.entry;
 
 import io.headgate.admin.AdminEndpoint;
 import io.headgate.configuration.ReloadListener;
+import io.headgate.configuration.file.AllowedDirectories;
+import io.headgate.configuration.file.ExposurePolicy;
 import io.headgate.configuration.file.FileChangeDetector;
 import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.configuration.yaml.YamlNode.Mapping;
+import io.headgate.dns.wire.IpAddress;
+import io.headgate.fleet.NodeOverrides;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Watches a node's local file and reloads its admin endpoint, access log and addresses. The node's identity, store and
@@ -43,6 +49,34 @@ public final class NodeConfigWatcher {
     /** What the file said when it was accepted last. */
     public NodeFile now() {
         return now;
+    }
+
+    /** Returns {@link #now} as a shared configuration is read with it. */
+    public NodeOverrides overrides() {
+        return new Overrides(now, atStart);
+    }
+
+    /** The member writes its backups where {@code atStart} puts them, so that directory stays protected too. */
+    private record Overrides(NodeFile now, NodeFile atStart) implements NodeOverrides {
+        @Override
+        public @Nullable AllowedDirectories files() {
+            return now.files();
+        }
+
+        @Override
+        public ExposurePolicy exposure() {
+            return now.exposure().withBackupDirectories(atStart.exposure().backupDirectories());
+        }
+
+        @Override
+        public List<IpAddress> addresses() {
+            return now.addresses();
+        }
+
+        @Override
+        public Mapping over(Mapping shared) {
+            return now.over(shared);
+        }
     }
 
     /** Whether it, or a file that its admin endpoint needs, is another than when it was read last. */

@@ -634,11 +634,20 @@ public record NodeFile(
         same.put("node.site", Objects.equals(site, other.site));
         same.put("node.gossip", Objects.equals(gossip, other.gossip));
         same.put(STORE, isEdge == other.isEdge && store.equals(other.store));
-        same.put(MEMBER, Objects.equals(member, other.member));
+        same.put(MEMBER, Objects.equals(withoutBackups(member), withoutBackups(other.member)));
+        same.put("member.backups", Objects.equals(backups(), other.backups()));
         return same.entrySet().stream()
                 .filter(key -> !key.getValue())
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    private static @Nullable MemberConfig withoutBackups(@Nullable MemberConfig member) {
+        return member == null ? null : member.withoutBackups();
+    }
+
+    private @Nullable BackupSettings backups() {
+        return member == null ? null : member.backups();
     }
 
     /** {@code node edge-1 in east, configuration from the store at 10.0.0.1:2379}. */
@@ -671,13 +680,10 @@ public record NodeFile(
         if (outboundProxy != null && outboundProxy.passwordFile() != null) {
             keys.add(outboundProxy.passwordFile());
         }
-        List<Path> directories = new ArrayList<>();
-        if (member != null && member.data() != null) {
-            directories.add(member.data());
-        }
-        BackupSettings backups = member == null ? null : member.backups();
+        List<Path> backupDirectories = new ArrayList<>();
+        BackupSettings backups = backups();
         switch (backups == null ? null : backups.destination()) {
-            case BackupSettings.Destination.Directory directory -> directories.add(directory.path());
+            case BackupSettings.Destination.Directory directory -> backupDirectories.add(directory.path());
             // A script may hold the credentials of its destination.
             case BackupSettings.Destination.Command command -> {
                 if (command.words().getFirst().startsWith("/")) {
@@ -686,7 +692,13 @@ public record NodeFile(
             }
             case null -> {}
         }
-        return new ExposurePolicy(exposed, directories, keys, Path.of(exposed.own()));
+        Path memberData = member == null ? null : member.data();
+        return new ExposurePolicy(
+                exposed,
+                memberData == null ? List.of() : List.of(memberData),
+                keys,
+                Path.of(exposed.own()),
+                backupDirectories);
     }
 
     /** Without a file of its own, the key is in that of the certificate. */

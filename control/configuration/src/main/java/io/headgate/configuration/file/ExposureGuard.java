@@ -3,6 +3,8 @@ package io.headgate.configuration.file;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.YamlValue;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -18,6 +20,9 @@ import java.util.Set;
 public final class ExposureGuard {
     /** The names of {@code HandoverSocket}, whose directory is also the usual one for a service's listeners. */
     private static final String HANDOVER_SOCKET = "handover-[0-9]+(\\..*)?";
+
+    /** As many symbolic links as Linux follows in one path. */
+    private static final int MAX_LINKS = 40;
 
     /** A file, or a directory with everything below it. */
     private record Exposed(Path path, YamlValue namedBy) {}
@@ -59,6 +64,14 @@ public final class ExposureGuard {
                         value,
                         directory + " contains the data directory " + data
                                 + ", which holds secrets. Serve a dedicated directory.");
+            }
+        }
+        for (Path backups : policy.backupDirectories()) {
+            if (target(backups).startsWith(target(directory))) {
+                return reject(
+                        value,
+                        directory + " would let clients download the backups in " + backups
+                                + ". Serve another directory, or change member.backups.directory.");
             }
         }
         if (!isOutsideData(directory, value)) {
@@ -108,6 +121,16 @@ public final class ExposureGuard {
         return isOutsideData(key, value);
     }
 
+    /** Returns whether a path is outside the backup directories; if not, records an error at the value. */
+    public boolean isOutsideBackups(Path path, YamlValue value) {
+        for (Path backups : policy.backupDirectories()) {
+            if (target(path).startsWith(target(backups))) {
+                return reject(value, path + " is inside the backup directory " + backups + ". Use another directory.");
+            }
+        }
+        return true;
+    }
+
     /** Records an error at each exposed file that is a secret, and at each directory that contains one. */
     public void rejectSecrets() {
         logs.rejectInputs(secrets);
@@ -141,7 +164,8 @@ public final class ExposureGuard {
                 .findFirst()
                 .orElse(null);
         return data == null
-                || reject(value, path + " is inside the data directory " + data + ". Use another directory.");
+                ? isOutsideBackups(path, value)
+                : reject(value, path + " is inside the data directory " + data + ". Use another directory.");
     }
 
     private static String outside(Path path, AllowedDirectories allowed) {
@@ -156,6 +180,27 @@ public final class ExposureGuard {
     private static boolean reject(YamlValue value, String message) {
         value.error(Kind.FILE, message);
         return false;
+    }
+
+    /** Like {@link #resolved}, but also follows links to missing files: a backup directory is created later. */
+    private static Path target(Path path) {
+        Path current = path.toAbsolutePath();
+        try {
+            for (int links = 0; links < MAX_LINKS; links++) {
+                Path existing = current;
+                while (existing != null && !Files.exists(existing, LinkOption.NOFOLLOW_LINKS)) {
+                    existing = existing.getParent();
+                }
+                if (existing == null || Files.exists(existing)) {
+                    break;
+                }
+                current = existing.resolveSibling(Files.readSymbolicLink(existing))
+                        .resolve(existing.relativize(current));
+            }
+        } catch (IOException _) {
+            // The link has just been removed.
+        }
+        return resolved(current);
     }
 
     /** A path that cannot be resolved cannot be opened either, so it is compared as it is written. */

@@ -424,7 +424,10 @@ public record ReferencedFiles(
     /** Resolves a name that {@code node.files} applies to. */
     private @Nullable Path confined(YamlValue value) {
         Path path = resolve(value);
-        return path == null || bounds == null || bounds.hold(path, value.at())
+        if (path == null || !exposure.isOutsideBackups(path, value)) {
+            return null;
+        }
+        return bounds == null || bounds.hold(path, value.at())
                 ? path
                 : value.error(
                         Kind.FILE,
