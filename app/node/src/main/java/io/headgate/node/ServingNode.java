@@ -11,6 +11,7 @@ import io.headgate.component.NodeContext;
 import io.headgate.component.config.NodeConfigWatcher;
 import io.headgate.configuration.ConfigOverlay;
 import io.headgate.configuration.ConfigReloader;
+import io.headgate.configuration.DnsWildcardOverlay;
 import io.headgate.configuration.DynamicEndpoints;
 import io.headgate.configuration.filter.spi.FilterProvider;
 import io.headgate.configuration.model.Configuration;
@@ -157,7 +158,9 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
 
     @Override
     public ConfigOverlay overlay() {
-        return kubernetes == null ? ConfigOverlay.NONE : kubernetes.overlay();
+        return kubernetes == null
+                ? new DnsWildcardOverlay(/* bindAddress= */ null, ConfigOverlay.NONE)
+                : kubernetes.overlay();
     }
 
     @Override

@@ -181,11 +181,22 @@ public final class FleetTraffic implements AutoCloseable {
         publish(claim.state());
     }
 
+    /** A wildcard includes the gossip address, at which other machines reach this one. */
+    private InetSocketAddress reachable(InetSocketAddress bind) {
+        InetSocketAddress gossip = node.gossip();
+        return gossip != null && bind.getAddress().isAnyLocalAddress()
+                ? new InetSocketAddress(gossip.getAddress(), bind.getPort())
+                : bind;
+    }
+
     void activated(LocalConfigCopy copy, Configuration configuration) {
         DnsConfig dns = configuration.dns();
         nameServers = dns == null
                 ? List.of()
-                : dns.bind().stream().map(BoundAddresses::shown).toList();
+                : dns.bind().stream()
+                        .map(this::reachable)
+                        .map(BoundAddresses::shown)
+                        .toList();
         addresses = OwnAddresses.of(node.site(), copy, configuration);
         drains = copy.drains();
         publish(hasServed ? claim.state() : ServingState.SERVING);

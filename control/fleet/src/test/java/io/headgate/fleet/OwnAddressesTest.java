@@ -11,6 +11,7 @@ import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.dns.wire.IpAddress;
 import io.headgate.fleet.config.ConfigRevision;
 import io.headgate.fleet.membership.LocalConfigCopy;
+import io.headgate.fleet.membership.NodeTraffic;
 import io.headgate.fleet.secrets.FleetSecrets;
 import io.headgate.telemetry.EventLog;
 import java.io.IOException;
@@ -52,6 +53,10 @@ class OwnAddressesTest {
     }
 
     private List<String> reported(String bind, @Nullable InetSocketAddress gossip, IpAddress... configured) {
+        return report(bind, gossip, configured).addresses();
+    }
+
+    private NodeTraffic report(String bind, @Nullable InetSocketAddress gossip, IpAddress... configured) {
         var node = new NodeIdentity("a", "east", gossip, _ -> {
             throw new IOException("no store");
         });
@@ -63,10 +68,11 @@ class OwnAddressesTest {
                 new TaskSupervisor());
         var read = (ConfigResult.Valid) ConfigReader.read("front.yaml", """
             listeners: { web: { bind: "%s:80" } }
+            dns: { bind: [":53", "192.0.2.1:54"], zones: { example.test: { name-servers: [ns.example.net] } } }
             hosts: { "*": { routes: [{ respond: { status: 200 } }] } }
             """.formatted(bind));
         traffic.activated(COPY, read.configuration());
-        return traffic.report().addresses();
+        return traffic.report();
     }
 
     @Test
@@ -80,6 +86,12 @@ class OwnAddressesTest {
     void anotherBindHasOnlyItsAddressInTheFormThatDnsUses() {
         assertThat(reported("[2001:db8::1]", null))
                 .containsExactly(IpAddress.parse("2001:db8::1").toString());
+    }
+
+    @Test
+    void aWildcardOfDnsIsReportedAsTheGossipAddress() {
+        assertThat(report("0.0.0.0", new InetSocketAddress("203.0.113.1", 7946)).nameServers())
+                .containsExactly("203.0.113.1:53", "192.0.2.1:54");
     }
 
     @Test

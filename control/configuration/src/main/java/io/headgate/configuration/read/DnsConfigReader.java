@@ -4,7 +4,6 @@ import io.headgate.configuration.model.DnsConfig;
 import io.headgate.configuration.model.DnsMapConfig;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.ZoneConfig;
-import io.headgate.configuration.read.TopLevelReader.Scope;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.YamlSection;
@@ -27,14 +26,11 @@ final class DnsConfigReader {
     private final SequencedMap<String, DnsMapConfig> maps;
     private final List<HostConfig> hosts;
     private final ReferencedFiles files;
-    private final Scope scope;
 
-    DnsConfigReader(
-            SequencedMap<String, DnsMapConfig> maps, List<HostConfig> hosts, ReferencedFiles files, Scope scope) {
+    DnsConfigReader(SequencedMap<String, DnsMapConfig> maps, List<HostConfig> hosts, ReferencedFiles files) {
         this.maps = maps;
         this.hosts = hosts;
         this.files = files;
-        this.scope = scope;
     }
 
     @Nullable
@@ -56,12 +52,7 @@ final class DnsConfigReader {
         List<InetSocketAddress> addresses = new ArrayList<>();
         for (YamlValue item : value.items()) {
             InetSocketAddress address = AddressReader.bind(item);
-            if (address != null && address.getAddress().isAnyLocalAddress() && scope == Scope.COMPLETE) {
-                item.error(
-                        Kind.VALUE,
-                        item.shown() + " is a wildcard address. List specific addresses:"
-                                + " a DNS response must be sent from the address that was queried.");
-            } else if (address != null && addresses.contains(address)) {
+            if (address != null && addresses.contains(address)) {
                 item.error(Kind.DUPLICATE, item.shown() + " is listed twice");
             } else if (address != null) {
                 addresses.add(address);

@@ -53,10 +53,7 @@ public final class TopLevelReader {
     /** The part of a node's configuration that a document contains. */
     public enum Scope {
         COMPLETE,
-        /**
-         * An overlay adds listeners and hosts, which may use the document's limits and issuers, and replaces the
-         * wildcards in {@code dns.bind}.
-         */
+        /** An overlay adds listeners and hosts, which may use the document's limits and issuers. */
         BASE
     }
 
@@ -117,7 +114,7 @@ public final class TopLevelReader {
                         files)
                 .read(hostNames);
         var accessLog = accessLogs(files).read(top, hostNames, hostConfigs);
-        var dns = top.read("dns", value -> value.object(new DnsConfigReader(maps, hostConfigs, files, scope)::read));
+        var dns = top.read("dns", value -> value.object(new DnsConfigReader(maps, hostConfigs, files)::read));
         var authenticators = named.all(ObjectKind.AUTHENTICATORS);
         var users =
                 new PoolReferences(listenerConfigs, hostConfigs, authenticators, named.all(ObjectKind.SUBSCRIPTIONS));

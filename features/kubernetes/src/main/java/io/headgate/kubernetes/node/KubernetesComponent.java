@@ -8,6 +8,7 @@ import io.headgate.component.NodeContext;
 import io.headgate.component.StatusRows;
 import io.headgate.configuration.ConfigOverlay;
 import io.headgate.configuration.ConfigReloader;
+import io.headgate.configuration.DnsWildcardOverlay;
 import io.headgate.configuration.DynamicEndpoints;
 import io.headgate.configuration.compile.PersistenceSecretSource;
 import io.headgate.kubernetes.backend.ServiceEndpoints;
@@ -61,7 +62,7 @@ public final class KubernetesComponent implements NodeComponent {
                 List.of(new IngressTranslator(own), new GatewayTranslator(own)),
                 ServiceEndpoints::of,
                 events);
-        overlay = new PodDnsOverlay(own.bindAddress(), controller);
+        overlay = new DnsWildcardOverlay(own.bindAddress(), controller);
     }
 
     /** Creates the component and adds it. A caller that did both would load this class when it is verified. */

@@ -1,10 +1,7 @@
-package io.headgate.kubernetes.node;
+package io.headgate.configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.configuration.ConfigOverlay;
-import io.headgate.configuration.ConfigReader;
-import io.headgate.configuration.ConfigResult;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -17,7 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class PodDnsOverlayTest {
+final class DnsWildcardOverlayTest {
     @TempDir
     Path directory;
 
@@ -38,9 +35,9 @@ final class PodDnsOverlayTest {
         Path file = Files.writeString(directory.resolve("dns.yaml"), """
                 dns: {bind: [%s], zones: {example.test: {name-servers: [ns1], records: {ns1: {A: [192.0.2.53]}}}}}
                 """.formatted(bind));
-        var base = (ConfigResult.Valid) ConfigReader.readForOverlay(file);
+        var base = (ConfigResult.Valid) ConfigReader.read(file);
         List<InetSocketAddress> served = new ArrayList<>();
-        var overlay = new PodDnsOverlay(InetAddress.ofLiteral(bindAddress), ConfigOverlay.NONE);
+        var overlay = new DnsWildcardOverlay(InetAddress.ofLiteral(bindAddress), ConfigOverlay.NONE);
         Optional<String> error = overlay.apply(base.configuration(), merged -> {
             served.addAll(Objects.requireNonNull(merged.dns()).bind());
             return Optional.empty();
