@@ -19,6 +19,24 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system-drill")
 class DrillGuardCommandTest {
     @Test
+    void anAgentWithoutAPlanNamesWhatItsServerLacks(@TempDir Path data) throws Exception {
+        assertThat(rejection(data, "")).contains("require --lease");
+        assertThat(rejection(data, " --lease 1s")).contains("--lease", "2s..10m");
+        assertThat(rejection(data, " --lease 10s")).contains("PG_VERSION", "instead of a plan");
+        Files.writeString(data.resolve("PG_VERSION"), "999\n");
+        assertThat(rejection(data, " --lease 10s")).contains("/usr/lib/postgresql/999/bin/pg_ctl", "--programs");
+        Files.createFile(data.resolve("pg_ctl"));
+        assertThat(rejection(data, " --lease 10s --programs " + data)).contains("postgresql.conf", "--configuration");
+    }
+
+    private static String rejection(Path data, String options) {
+        String line = "drill guard " + data + " orders east --endpoints 127.0.0.1:" + FreePorts.next() + options;
+        RunningStore.Run run = RunningStore.headgate(line.split(" ", -1));
+        assertThat(run.exitCode()).as(run.err()).isEqualTo(2);
+        return run.err();
+    }
+
+    @Test
     void anAgentThatStartsBeforeTheStoreWaitsForIt(@TempDir Path directory) throws Exception {
         Path plan = Files.writeString(directory.resolve("plan.yaml"), """
         from: east

@@ -86,6 +86,14 @@ public final class DrillCommand implements Runnable {
                 description = "The drill plan file. headgate drill new generates one.")
         private Path file = Path.of("");
 
+        PlanFile() {}
+
+        /** Creates one for a command that declares the parameter itself. */
+        PlanFile(CommandSpec spec, Path file) {
+            this.spec = spec;
+            this.file = file;
+        }
+
         Path file() {
             return file;
         }

@@ -1,6 +1,8 @@
 package io.headgate.cli.drill;
 
+import io.headgate.cli.DurationConverter;
 import io.headgate.cli.StoreClientOptions;
+import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.failover.CommandHost;
 import io.headgate.failover.DataStoreException;
 import io.headgate.failover.DataStoreSpec;
@@ -9,6 +11,9 @@ import io.headgate.failover.fencing.PostgresFencingAgent;
 import io.headgate.member.enrolment.MachineRenewal;
 import io.headgate.process.Signals;
 import io.headgate.store.Store;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -16,8 +21,11 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /**
  * {@code headgate drill guard}: runs the fencing agent, {@link PostgresFencingAgent}, on a PostgreSQL server's machine.
@@ -31,8 +39,16 @@ import picocli.CommandLine.Parameters;
         },
         mixinStandardHelpOptions = true)
 final class DrillGuardCommand implements Callable<Integer> {
-    @Mixin
-    private DrillCommand.PlanFile plan = new DrillCommand.PlanFile();
+    private static final DurationBounds LEASES = new DurationBounds(Duration.ofSeconds(2), Duration.ofMinutes(10));
+
+    @Spec
+    private CommandSpec command = CommandSpec.create();
+
+    @Parameters(
+            index = "0",
+            paramLabel = "PLAN",
+            description = "The drill plan file or, with --lease, the server's data directory.")
+    private Path source = Path.of("");
 
     @Mixin
     private StoreClientOptions client = new StoreClientOptions();
@@ -49,12 +65,39 @@ final class DrillGuardCommand implements Callable<Integer> {
             description = "OS user that PostgreSQL runs as (default: the current user).")
     private String user = System.getProperty("user.name", "");
 
+    @Option(
+            names = "--lease",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description = "Run without a copy of the plan, with this write lease: the plan's value of guard.")
+    private @Nullable Duration ownLease;
+
+    @Option(
+            names = "--programs",
+            paramLabel = "DIR",
+            description = "With --lease: the directory with pg_ctl (default: /usr/lib/postgresql/VERSION/bin).")
+    private @Nullable Path programs;
+
+    @Option(
+            names = "--configuration",
+            paramLabel = "DIR",
+            description = "With --lease: the directory with postgresql.conf (default: the data directory).")
+    private @Nullable Path configuration;
+
     /** What is guarded. */
     private record Guarded(PostgresServerSpec server, Duration lease) {}
 
     @Override
     public Integer call() throws InterruptedException {
-        return plan.with(valid -> {
+        if (ownLease != null) {
+            client.check("--lease", ownLease, LEASES);
+            var guarded = new Guarded(localServer(), ownLease);
+            return client.withStoreOnceAvailable(store -> guard(guarded, store));
+        }
+        if (programs != null || configuration != null || Files.isDirectory(source)) {
+            throw usage("a data directory, --programs and --configuration require --lease");
+        }
+        return new DrillCommand.PlanFile(command, source).with(valid -> {
             DataStoreSpec spec = valid.plan().stores().get(name);
             Guarded guarded = spec instanceof DataStoreSpec.Postgres postgres ? guarded(postgres) : null;
             return guarded == null
@@ -62,6 +105,38 @@ final class DrillGuardCommand implements Callable<Integer> {
                             + ". Check both names, and set guard (such as guard: 10s) in the data store.")
                     : client.withStoreOnceAvailable(store -> guard(guarded, store));
         });
+    }
+
+    /** The agent controls the server through its files and programs, so the address is not used. */
+    private PostgresServerSpec localServer() {
+        Path data = source.toAbsolutePath().normalize();
+        Path bin = programs == null ? Path.of("/usr/lib/postgresql", version(data), "bin") : programs.toAbsolutePath();
+        Path settings = configuration == null ? data : configuration.toAbsolutePath();
+        requireFile(data, "PG_VERSION", "With --lease, pass the server's data directory instead of a plan.");
+        requireFile(bin, "pg_ctl", "Set --programs.");
+        requireFile(settings, "postgresql.conf", "Set --configuration.");
+        return new PostgresServerSpec(
+                "localhost", 5432, data, settings, bin, CommandHost.as(user), List.of(), List.of());
+    }
+
+    /** Returns the major version of a data directory, or an empty string if it has none. */
+    private static String version(Path data) {
+        try {
+            String version = Files.readString(data.resolve("PG_VERSION")).strip();
+            return version.matches("[0-9]+") ? version : "";
+        } catch (IOException _) {
+            return "";
+        }
+    }
+
+    private void requireFile(Path directory, String file, String advice) {
+        if (!Files.isReadable(directory.resolve(file))) {
+            throw usage("cannot read " + directory.resolve(file) + ". " + advice);
+        }
+    }
+
+    private ParameterException usage(String message) {
+        return new ParameterException(command.commandLine(), message);
     }
 
     private @Nullable Guarded guarded(DataStoreSpec.Postgres postgres) {
