@@ -347,6 +347,23 @@ class ConsolePagesTest {
         fleet.headgate("rollback", before);
     }
 
+    /** Waits for the console to poll the store again. */
+    @Test
+    @Tag("exhaustive")
+    void theOverviewAndTheStorePageShowAnOverdueBackup() throws Exception {
+        String key = "/headgate-backups/v1/east-1";
+        fleet.headgate("store", "put", key, """
+                {"lastVerifiedMillis":0,"intervalMillis":3600000,"destination":"command","lastError":"disk full"}""");
+        try {
+            assertThat(admin.await("overview", "The backup of east-1 is overdue")
+                            .text())
+                    .contains("disk full");
+            assertThat(admin.await("store", "overdue").text()).contains("disk full", "command");
+        } finally {
+            fleet.headgate("store", "del", key);
+        }
+    }
+
     @Test
     void theOverviewNamesARunThatHasLostItsProcess() throws Exception {
         fleet.headgate(

@@ -86,7 +86,7 @@ record BackupDirectory(Path path, Path storeDirectory, long reserveBytes) {
         }
     }
 
-    void deleteAll(Predicate<String> isUnwanted) throws IOException {
+    private void deleteAll(Predicate<String> isUnwanted) throws IOException {
         for (String file : files()) {
             if (isUnwanted.test(file)) {
                 Files.deleteIfExists(path.resolve(file));
@@ -94,7 +94,7 @@ record BackupDirectory(Path path, Path storeDirectory, long reserveBytes) {
         }
     }
 
-    private List<String> files() throws IOException {
+    List<String> files() throws IOException {
         try (Stream<Path> entries = Files.list(path)) {
             return entries.filter(entry -> Files.isRegularFile(entry, LinkOption.NOFOLLOW_LINKS))
                     .map(entry -> String.valueOf(entry.getFileName()))

@@ -16,17 +16,25 @@ final class BackupUpload {
 
     private static final long POLL_MILLIS = 50;
 
+    /** Has the path of the backup, and so identifies the command's processes after a crash. */
+    static final String FILE_VARIABLE = "HEADGATE_BACKUP_FILE";
+
+    /** Matches no process and no session. Zero would: it is the session of processes that enter a container. */
+    private static final long NO_LEADER = Long.MAX_VALUE;
+
     private final StringBuilder output = new StringBuilder();
 
     /** Returns when the command has exited with 0. Otherwise it throws, and no process of the command is left. */
     void run(BackupSettings.Destination.Command command, Path file, BooleanSupplier isCancelled)
             throws IOException, InterruptedException {
         String path = file.toAbsolutePath().toString();
-        ProcessFamily family = ProcessFamily.startCommand(new ProcessBuilder(command.words().stream()
+        ProcessBuilder builder = new ProcessBuilder(command.words().stream()
                         .map(word -> word.replace(BackupSettings.FILE_PLACEHOLDER, path))
                         .toList())
                 .directory(command.workingDirectory().toFile())
-                .redirectErrorStream(true));
+                .redirectErrorStream(true);
+        builder.environment().put(FILE_VARIABLE, path);
+        ProcessFamily family = ProcessFamily.startCommand(builder);
         Process process = family.process();
         long deadlineNanos = System.nanoTime() + command.timeout().toNanos();
         try (InputStream from = process.getInputStream()) {
@@ -49,6 +57,13 @@ final class BackupUpload {
                 family.kill();
             }
         }
+    }
+
+    /** Kills the command that a crashed process has started for this file, because nothing would time it out. */
+    static void killAbandoned(Path file) {
+        String variable = FILE_VARIABLE + "=" + file.toAbsolutePath();
+        ProcessFamily.adopt(NO_LEADER, _ -> false, entry -> entry.hasVariable(variable))
+                .kill();
     }
 
     private void read(InputStream from) throws IOException {

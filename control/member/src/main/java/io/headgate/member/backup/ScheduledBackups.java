@@ -187,7 +187,10 @@ public final class ScheduledBackups implements AutoCloseable {
             throws IOException, InterruptedException {
         BackupDirectory spool = directory(source.workDirectory().resolve("outgoing"));
         if (Files.isDirectory(spool.path())) {
-            spool.deleteAll(_ -> true); // Left by a crash.
+            for (String leftByCrash : spool.files()) {
+                BackupUpload.killAbandoned(spool.path().resolve(leftByCrash));
+                Files.deleteIfExists(spool.path().resolve(leftByCrash));
+            }
         }
         BackupName name = write(spool, readAt);
         Path backup = spool.path().resolve(name.fileName());

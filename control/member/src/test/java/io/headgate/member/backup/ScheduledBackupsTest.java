@@ -258,6 +258,31 @@ class ScheduledBackupsTest {
     }
 
     @Test
+    void theCommandAndTheFileThatACrashHasLeftAreRemoved() throws Exception {
+        Path outgoing = Files.createDirectories(source().workDirectory().resolve("outgoing"));
+        var builder = new ProcessBuilder("sleep", "600");
+        builder.environment()
+                .put(
+                        BackupUpload.FILE_VARIABLE,
+                        Files.createFile(outgoing.resolve("old")).toString());
+        Process abandoned = builder.start();
+        builder.environment()
+                .put(
+                        BackupUpload.FILE_VARIABLE,
+                        folder.resolve("of-another-member").toString());
+        Process other = builder.start();
+        try {
+            start(script("true", HOUR)).step();
+            assertThat(abandoned.onExit()).succeedsWithin(Duration.ofSeconds(30));
+            assertThat(other.isAlive()).isTrue();
+            assertThat(outgoing).isEmptyDirectory();
+        } finally {
+            abandoned.destroy();
+            other.destroy();
+        }
+    }
+
+    @Test
     void theRecordsOfRemovedMembersAndOfEndedSchedulesAreDeleted() throws Exception {
         assertThat(BackupWithdrawal.start(source())).isNull();
         source().store().put(BackupRecord.key("removed"), Bytes.of("not JSON"));
