@@ -60,6 +60,11 @@ public final class AdminOptions {
             description = "File with the admin token (default: the value of $HEADGATE_TOKEN).")
     private @Nullable Path tokenFile;
 
+    /** Returns whether any of these options is on the command line. */
+    public boolean isGiven() {
+        return admin != null || config != null || authority != null || tokenFile != null;
+    }
+
     /**
      * Whom to ask, and how.
      *

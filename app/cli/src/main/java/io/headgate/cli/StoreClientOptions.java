@@ -114,6 +114,14 @@ public final class StoreClientOptions {
 
     private boolean hasQueriedStatus;
 
+    /** Returns the options of a command that can only name a context, because its TLS options are for a node. */
+    public static StoreClientOptions ofContext(CommandSpec spec, String context) {
+        var options = new StoreClientOptions();
+        options.spec = spec;
+        options.context = context;
+        return options;
+    }
+
     /** What a command does with a connection. */
     @FunctionalInterface
     public interface Work {

@@ -10,11 +10,15 @@ import io.headgate.certificates.ca.PemCertificates;
 import io.headgate.certificates.local.LocalAuthority;
 import io.headgate.certificates.order.Issuer;
 import io.headgate.certificates.order.PublishedLimits;
+import io.headgate.certificates.order.StoredAccounts;
+import io.headgate.certificates.storage.FleetStorage;
 import io.headgate.configuration.model.IssuerConfig;
 import io.headgate.configuration.model.IssuerConfig.Dns;
 import io.headgate.configuration.model.IssuerConfig.ExternalAccount;
+import io.headgate.store.Store;
 import java.time.InstantSource;
 import java.util.HexFormat;
+import java.util.Optional;
 
 /** Builds issuers from their configuration. */
 public final class Issuers {
@@ -31,6 +35,14 @@ public final class Issuers {
             case IssuerConfig.Acme acme -> acme(acme, proxy);
             case IssuerConfig.Local local -> local(local);
         };
+    }
+
+    /** Returns the root certificate of a fleet's local CA in PEM form; empty until a node has created it. */
+    public static Optional<String> localRoot(Store store) {
+        String key = StoredAccounts.key(LOCAL_CA_ID, /* accountId= */ "");
+        return FleetStorage.readJson(store, key)
+                .flatMap(json -> StoredAccounts.url(key, json))
+                .map(LocalAuthority::rootPemIn);
     }
 
     private static Issuer acme(IssuerConfig.Acme config, OutboundProxySource proxy) {

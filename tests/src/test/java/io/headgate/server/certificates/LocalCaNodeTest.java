@@ -6,9 +6,11 @@ import io.headgate.server.testing.NodeProcess;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.testing.RunningStore.Run;
 import io.headgate.testkit.Await;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,6 +64,17 @@ class LocalCaNodeTest {
         }
     }
 
+    private String rootFromStore(RunningStore store) throws IOException {
+        Path own = Files.createTempDirectory(directory, "operator");
+        Path contexts = Files.writeString(
+                own.resolve("contexts.yaml"), "contexts: { lab: { endpoints: [\"" + store.endpoint + "\"] } }");
+        try (var command = new NodeProcess(
+                own, Map.of("HEADGATE_CONTEXTS", contexts.toString()), List.of("certs", "root", "--context", "lab"))) {
+            command.now().onExit().join();
+            return command.said();
+        }
+    }
+
     @Test
     @Tag("exhaustive")
     void aNodeWithAStoreRejectsIssuersOrIsNotReadyUntilItHasTheSealingKey() throws Exception {
@@ -73,6 +86,7 @@ class LocalCaNodeTest {
             String storeKey = "store: { endpoints: [\"" + store.endpoint + "\"] }\n";
             node.configure(storeKey + "node: { name: edge-1 }\n");
             node.start(Map.of()).await("Run headgate certs sealing-key FILE");
+            assertThat(rootFromStore(store)).contains("the local CA has no root certificate");
 
             Path keys = directory.resolve("node/sealing.keys");
             assertThat(RunningStore.headgate("certs", "sealing-key", "" + keys).out())
@@ -83,6 +97,8 @@ class LocalCaNodeTest {
                     directory.resolve("root.pem"),
                     node.headgate("certs", "root").out());
             assertThat(node.get("https://dev.test/", root).out()).isEqualToIgnoringCase("dev https");
+            assertThat(root).hasContent(rootFromStore(store));
+            assertThat(node.headgate("certs", "root", "--context", "lab").err()).contains("cannot be used with");
 
             assertThat(RunningStore.headgate("certs", "sealing-key", "" + keys).out())
                     .startsWith("added key ");

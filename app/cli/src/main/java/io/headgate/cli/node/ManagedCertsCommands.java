@@ -1,6 +1,7 @@
 package io.headgate.cli.node;
 
 import io.headgate.base.Json;
+import io.headgate.certificates.Issuers;
 import io.headgate.certificates.node.CertificateApi;
 import io.headgate.certificates.node.ManagedCertificateRow;
 import io.headgate.cli.AdminOptions;
@@ -8,6 +9,7 @@ import io.headgate.cli.CommandError;
 import io.headgate.cli.DurationConverter;
 import io.headgate.cli.OutputOption;
 import io.headgate.cli.ProgressReporter;
+import io.headgate.cli.StoreClientOptions;
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.telemetry.DisplayText;
 import io.headgate.telemetry.RowCells;
@@ -87,18 +89,37 @@ final class ManagedCertsCommands {
         @Mixin
         private AdminOptions node = new AdminOptions();
 
+        @Option(
+                names = "--context",
+                paramLabel = "NAME",
+                description = "Read it from the store of this context instead of a node; see headgate context.")
+        private @Nullable String context;
+
         @Override
-        public Integer call() {
-            try {
-                String root = new CertificateClient(node.client(spec)).localRoot();
-                if (root.isEmpty()) {
-                    throw new IOException("the local CA has no root certificate: no host of the active configuration"
-                            + " has tls: local, or its first certificate is still pending");
+        public Integer call() throws InterruptedException {
+            if (context != null) {
+                if (node.isGiven()) {
+                    throw new ParameterException(
+                            spec.commandLine(),
+                            "--context cannot be used with --admin, --config, --cacert or --token-file");
                 }
-                return print(spec, root);
+                return StoreClientOptions.ofContext(spec, context)
+                        .withStore(store -> printRoot(Issuers.localRoot(store).orElse("")));
+            }
+            try {
+                return printRoot(new CertificateClient(node.client(spec)).localRoot());
             } catch (IOException e) {
                 return CommandError.say(spec, e);
             }
+        }
+
+        private int printRoot(String root) {
+            return root.isEmpty()
+                    ? CommandError.say(
+                            spec,
+                            "the local CA has no root certificate: no host of the active configuration has tls: local,"
+                                    + " or its first certificate is still pending")
+                    : print(spec, root);
         }
     }
 

@@ -53,10 +53,15 @@ public final class LocalAuthority implements CertificateAuthority {
 
     /** Returns the root certificate, which clients must trust, of an account that this CA has registered. */
     public static String rootPem(Account account) {
-        if (!account.url().startsWith(ACCOUNT_URL_PREFIX)) {
-            throw new IllegalArgumentException(account.url() + " is not an account of the local CA");
+        return rootPemIn(account.url());
+    }
+
+    /** Like {@link #rootPem}, from the account's URL. */
+    public static String rootPemIn(String url) {
+        if (!url.startsWith(ACCOUNT_URL_PREFIX)) {
+            throw new IllegalArgumentException(url + " is not an account of the local CA");
         }
-        return new String(Base64.getDecoder().decode(account.url().substring(ACCOUNT_URL_PREFIX.length())), US_ASCII);
+        return new String(Base64.getDecoder().decode(url.substring(ACCOUNT_URL_PREFIX.length())), US_ASCII);
     }
 
     @Override

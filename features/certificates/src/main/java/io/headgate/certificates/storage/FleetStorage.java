@@ -105,6 +105,21 @@ public final class FleetStorage implements CertificateStorage {
                 "certificate-store", tasks, this::connect, StoreFollower.Schedule.every(pollInterval), new Protocol());
     }
 
+    /**
+     * Reads the JSON of an entry from the store, without its secret and so without verifying its seal.
+     *
+     * @throws IllegalStateException if it is damaged, or from a newer release
+     */
+    public static Optional<String> readJson(Store store, String key) {
+        return store.get(CertificateStoreLayout.entry(key)).map(stored -> {
+            SealedEntry entry = CertificateStoreLayout.parse(stored, SealedEntry.class);
+            if (entry == null || entry.format() > SealedEntry.FORMAT) {
+                throw new IllegalStateException("the entry " + key + " is damaged, or a newer release wrote it");
+            }
+            return entry.json();
+        });
+    }
+
     @Override
     public void start(Listener listener) {
         this.listener = listener;
