@@ -3,13 +3,12 @@ package io.headgate.node;
 import io.headgate.component.NodeComponent;
 import io.headgate.component.NodeContext;
 import io.headgate.component.StatusRows;
-import io.headgate.component.config.NodeConfigWatcher;
 import io.headgate.drill.PracticeController;
 import io.headgate.drill.run.ReadinessStatus;
 import io.headgate.fleet.SharedConfigSource;
 import io.headgate.fleet.leader.SingletonController;
 import io.headgate.fleet.membership.SharedConfigRow;
-import io.headgate.fleet.secrets.SealingKeys;
+import io.headgate.fleet.secrets.SealingKeyStatus;
 import io.headgate.telemetry.NodeEvent;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,13 +20,12 @@ import org.jspecify.annotations.Nullable;
 final class FleetComponent implements NodeComponent {
 
     private final @Nullable SharedConfigSource shared;
-    private final @Nullable NodeConfigWatcher nodeFile;
 
     private final PracticeController practice;
 
     FleetComponent(NodeContext context) {
         shared = context.shared();
-        nodeFile = context.nodeFile();
+
         practice = new PracticeController(
                 context.name(),
                 NodeContext.directoryOf(context.file()),
@@ -40,18 +38,15 @@ final class FleetComponent implements NodeComponent {
     }
 
     @Override
-    public void maintain() {
-        if (shared != null && nodeFile != null) {
-            SealingKeys keys = nodeFile.now().sealingKeys();
-            shared.reportSealingKeys(keys == null ? null : keys.ids());
-        }
-    }
-
-    @Override
     public void report(StatusRows status) {
         status.put(SharedConfigRow.RELATION, shared == null ? null : shared.status());
 
         status.putAll(ReadinessStatus.RELATION, practice.ready());
+        List<SealingKeyStatus> keys = shared == null ? List.of() : shared.carriedSecretKeys();
+        if (!keys.isEmpty()) {
+            status.putAll(
+                    SealingKeyStatus.RELATION, SealingKeyStatus.merge(status.all(SealingKeyStatus.RELATION), keys));
+        }
     }
 
     @Override

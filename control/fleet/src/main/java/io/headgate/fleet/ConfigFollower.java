@@ -6,6 +6,7 @@ import io.headgate.fleet.leader.SingletonController;
 import io.headgate.fleet.membership.LocalConfigCopy;
 import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.secrets.FleetSecrets;
+import io.headgate.fleet.secrets.SealingKeys;
 import io.headgate.fleet.secrets.SecretRepository;
 import io.headgate.fleet.store.FollowerProtocol;
 import io.headgate.fleet.store.StoreFollower;
@@ -85,6 +86,11 @@ public final class ConfigFollower implements AutoCloseable {
 
         /** Returns the secrets that are active on this node, for its report. */
         FleetSecrets.Known knownSecrets();
+
+        /** Returns the node's sealing keys, for its report; null if it has none. */
+        default @Nullable SealingKeys sealingKeys() {
+            return null;
+        }
     }
 
     /**
@@ -218,7 +224,9 @@ public final class ConfigFollower implements AutoCloseable {
                 readConfiguration(update);
             }
             boolean isListed = isSilent
-                    || sync.report(report.withSecrets(owner.knownSecrets()).withTraffic(traffic.report()));
+                    || sync.report(report.withSecrets(owner.knownSecrets())
+                            .withTraffic(traffic.report())
+                            .sealingWith(owner.sealingKeys()));
             if (isPoll) {
                 nameConflicts = isListed ? 0 : nameConflicts + 1;
                 if (nameConflicts == NAME_CONFLICT_POLLS) {

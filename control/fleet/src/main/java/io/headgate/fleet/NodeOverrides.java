@@ -4,6 +4,7 @@ import io.headgate.configuration.file.AllowedDirectories;
 import io.headgate.configuration.file.ExposurePolicy;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.dns.wire.IpAddress;
+import io.headgate.fleet.secrets.SealingKeys;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,11 @@ public interface NodeOverrides {
 
     /** Returns the restrictions on the shared configuration's static roots, error pages and Unix sockets. */
     ExposurePolicy exposure();
+
+    /** Returns the keys of {@code node.sealing-keys}; null if there are none. */
+    default @Nullable SealingKeys sealingKeys() {
+        return null;
+    }
 
     /** Returns the site addresses that lead to this node; empty if they follow from its listeners. */
     List<IpAddress> addresses();

@@ -12,9 +12,13 @@ import io.headgate.configuration.read.TopLevelReader.Scope;
 import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.configuration.yaml.YamlNode.Member;
+import io.headgate.fleet.carry.CarriedFileDirectory;
+import io.headgate.fleet.carry.CarriedFileNames;
 import io.headgate.fleet.config.ConfigRevision;
 import io.headgate.fleet.membership.LocalConfigCopy;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.security.PrivateKey;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,6 +28,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads copies of the shared configuration, with a node's own settings applied. It parses only the objects that have
@@ -35,6 +40,12 @@ public final class SharedConfigReader {
     private final Path file;
     private final Path data;
     private Map<String, Parsed> members = new HashMap<>();
+
+    /** The carried files of the copy that was read last. */
+    private @Nullable CarriedFileDirectory carried;
+
+    /** Those of the active revision. Read by any thread. */
+    private volatile @Nullable CarriedFileDirectory activeCarried;
 
     /** An object, and the version that it was parsed from. */
     private record Parsed(ConfigRevision.ObjectRef version, Member member) {}
@@ -70,7 +81,12 @@ public final class SharedConfigReader {
     private ConfigResult parse(LocalConfigCopy copy, Consumer<Path> opening, ConfigCache accepted) {
         Map<String, Parsed> used = new HashMap<>();
         SortedMap<ConfigObjectId, Member> objects = new TreeMap<>();
+        var files = new CarriedFileDirectory(data, copy.objects(), this::privateKey, carried);
+        carried = files;
         copy.revision().objects().forEach((id, version) -> {
+            if (CarriedFileNames.isFile(id)) {
+                return;
+            }
             Parsed parsed = members.get(id);
             if (parsed == null || !parsed.version.equals(version)) {
                 String text = Objects.requireNonNull(copy.objects().get(id), id);
@@ -91,7 +107,30 @@ public final class SharedConfigReader {
                                 opening,
                                 accepted)
                         .within(overrides.get().files())
-                        .exposing(overrides.get().exposure().withDataDirectory(data)),
+                        .exposing(overrides.get().exposure().withDataDirectory(data))
+                        .carrying(files),
                 scope);
+    }
+
+    private Optional<PrivateKey> privateKey(String keyId) {
+        return Optional.ofNullable(overrides.get().sealingKeys()).flatMap(keys -> keys.privateKey(keyId));
+    }
+
+    /** Notes that the copy that was read last has become active. */
+    void activated() {
+        activeCarried = carried;
+    }
+
+    /** Deletes the unpacked files of earlier revisions. Those of a rejected one stay, because they are watched. */
+    void deleteUnusedFiles() throws IOException {
+        if (carried != null) {
+            carried.deleteOthers(activeCarried);
+        }
+    }
+
+    /** Returns the number of the active revision's carried secrets for each sealing key. Thread-safe. */
+    Map<String, Long> secretsByKey() {
+        CarriedFileDirectory active = activeCarried;
+        return active == null ? Map.of() : active.secretsByKey();
     }
 }

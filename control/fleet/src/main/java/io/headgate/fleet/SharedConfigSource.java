@@ -19,19 +19,25 @@ import io.headgate.fleet.secrets.AwaitedPeers;
 import io.headgate.fleet.secrets.FleetCipher;
 import io.headgate.fleet.secrets.FleetSecrets;
 import io.headgate.fleet.secrets.NodeKeyring;
+import io.headgate.fleet.secrets.SealingKeyChoice;
+import io.headgate.fleet.secrets.SealingKeyStatus;
+import io.headgate.fleet.secrets.SealingKeys;
 import io.headgate.proxy.Proxy;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -156,6 +162,11 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
         }
 
         @Override
+        public @Nullable SealingKeys sealingKeys() {
+            return overrides.get().sealingKeys();
+        }
+
+        @Override
         public FleetSecrets.Known knownSecrets() {
             FleetSecrets now = secrets.now();
             return now.known(now.next() == null ? List.of() : AwaitedPeers.of(node.name(), traffic.present(), nodes));
@@ -274,12 +285,20 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
         }
     }
 
-    /** Reports the ids of this node's sealing keys to the other nodes; null if it has none. */
-    public void reportSealingKeys(@Nullable List<String> keyIds) {
-        NodeReport before = follower.report();
-        if (!Objects.equals(before.sealingKeys(), keyIds)) {
-            follower.report(before.sealingWith(keyIds));
+    /** Returns the state of each sealing key as far as the active revision's carried secrets are concerned. */
+    public List<SealingKeyStatus> carriedSecretKeys() {
+        Map<String, Long> secretsByKey = reader.secretsByKey();
+        SealingKeys own = overrides.get().sealingKeys();
+        if (secretsByKey.isEmpty()) {
+            return List.of();
         }
+        Map<String, Set<String>> keysByNode = new HashMap<>();
+        nodes.forEach(report ->
+                keysByNode.put(report.node(), Set.copyOf(Objects.requireNonNullElse(report.sealingKeys(), List.of()))));
+        List<String> ids = own == null ? List.of() : own.ids();
+        keysByNode.put(node.name(), Set.copyOf(ids));
+        return new SealingKeyChoice(ids, secretsByKey, keysByNode)
+                .rows().stream().map(SealingKeyStatus::of).toList();
     }
 
     /** Polls the store and runs the controllers at once. Does not wait. */
@@ -374,6 +393,12 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
         }
         LocalConfigCopy active = activeCopy;
         if (problems.isEmpty()) {
+            reader.activated();
+        }
+        if (!isStandby) {
+            deleteUnusedFiles();
+        }
+        if (problems.isEmpty()) {
             Configuration configuration = Objects.requireNonNull(parsed);
             saved = null;
             traffic.activated(copy, configuration);
@@ -387,6 +412,14 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
             if (active != null) {
                 save(active.with(copy.drains()));
             }
+        }
+    }
+
+    private void deleteUnusedFiles() {
+        try {
+            reader.deleteUnusedFiles();
+        } catch (IOException | UncheckedIOException e) {
+            events.publish(NodeEvent.Kind.PROBLEM, "could not delete the carried files of earlier revisions: " + e);
         }
     }
 

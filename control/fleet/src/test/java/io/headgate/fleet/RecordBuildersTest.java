@@ -10,6 +10,7 @@ import io.headgate.configuration.model.HostTlsConfig;
 import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.model.PoolConfig;
 import io.headgate.configuration.model.RouteConfig;
+import io.headgate.fleet.carry.SealingRecipient;
 import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.membership.NodeTraffic;
 import io.headgate.fleet.membership.ServingState;
@@ -190,6 +191,7 @@ final class RecordBuildersTest {
                 .sqlFormat(102)
                 .sealingKeys(List.of("key"))
                 .featureLevel(103)
+                .sealingPublicKeys(List.of(new SealingRecipient("key", "public")))
                 .traffic(new NodeTraffic(ServingState.SERVING, List.of(), List.of(), List.of(), 5, new TreeMap<>()))
                 .build();
     }

@@ -1,6 +1,9 @@
 package io.headgate.systables;
 
+import io.headgate.base.Json;
 import io.headgate.configuration.objects.ConfigObjectId;
+import io.headgate.fleet.carry.CarriedFile;
+import io.headgate.fleet.carry.CarriedFileNames;
 import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.config.ConfigRevision;
 import io.headgate.fleet.membership.NodeRegistry;
@@ -163,9 +166,13 @@ public final class StoreTables {
         Map<ConfigObjectId, String> texts = shared.texts(newest, newest.ids());
         return newest.ids().stream()
                 .sorted()
-                .map(id ->
-                        new ConfigurationTables.Written(id, newest.kept(id).changed(), texts.getOrDefault(id, "null")))
+                .map(id -> new ConfigurationTables.Written(
+                        id, newest.kept(id).changed(), shown(id, texts.getOrDefault(id, "null"))))
                 .toList();
+    }
+
+    private static String shown(ConfigObjectId id, String text) {
+        return CarriedFileNames.isFile(id) ? Json.line(CarriedFile.summary(text)) : text;
     }
 
     private SystemTableDefinition revisions() {

@@ -55,6 +55,13 @@ public final class ApplyCommand implements Callable<Integer> {
                     + " later change (default: the latest revision).")
     private @Nullable Long base;
 
+    @Option(
+            names = "--carry",
+            description =
+                    "Store the zone files, maps, certificates, error pages and secrets that the files name with the"
+                            + " revision, so that nodes need no copies.")
+    private boolean isCarrying;
+
     @Option(names = "--dry-run", description = "Validate the files and show the changes without applying them.")
     private boolean isPreview;
 
@@ -73,7 +80,8 @@ public final class ApplyCommand implements Callable<Integer> {
         }
         Set<ConfigObjectId> gone = new HashSet<>();
         removed.forEach(name -> gone.add(ConfigObjectId.parse(name)));
-        var wish = new EditRequest(read.objects(), gone, isWhole, base, commit.force()).withImport(read.hasImport());
+        var edit = new EditRequest(read.objects(), gone, isWhole, base, commit.force()).withImport(read.hasImport());
+        EditRequest wish = isCarrying ? edit.carrying(new CarryKey(commit.client())) : edit;
         if (!isPreview) {
             return commit.run(read.folder(), "", (editor, signature) -> editor.apply(wish, signature));
         }

@@ -40,6 +40,9 @@ public final class ConfigDiffCommand implements Callable<Integer> {
                     "Show objects that are not in the files as removed, as headgate apply --prune would remove them.")
     private boolean isWhole;
 
+    @Option(names = "--carry", description = "Also compare the files that headgate apply --carry would store.")
+    private boolean isCarrying;
+
     @Override
     public Integer call() throws InterruptedException {
         boolean areRevisions = what.size() <= 2 && what.stream().allMatch(each -> each.matches("[0-9]{1,18}"));
@@ -54,8 +57,9 @@ public final class ConfigDiffCommand implements Callable<Integer> {
                         .diff(first, last);
             } else {
                 ConfigFiles files = ConfigFiles.read(what.stream().map(Path::of).toList());
+                var edit = new EditRequest(files.objects(), Set.of(), isWhole, null, /* force= */ true);
                 diffs = new ConfigEditor(shared, ConfigFiles.elsewhere(files.folder()))
-                        .preview(new EditRequest(files.objects(), Set.of(), isWhole, null, /* force= */ true))
+                        .preview(isCarrying ? edit.carrying(new CarryKey(client)) : edit)
                         .diffs();
             }
             client.print(diffs.isEmpty() ? "no difference\n" : ConfigDiff.text(diffs), diffs);

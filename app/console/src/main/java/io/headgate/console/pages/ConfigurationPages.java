@@ -21,6 +21,7 @@ import io.headgate.console.view.InputForm;
 import io.headgate.console.view.InputForm.Field;
 import io.headgate.console.view.PageView;
 import io.headgate.console.view.Tabs;
+import io.headgate.fleet.carry.CarriedFileNames;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -155,7 +156,9 @@ final class ConfigurationPages {
     }
 
     private static List<Button> editButton(PageRequest request, String object) {
-        return mayEdit(request) ? List.of(new Button("Edit", "Edit " + object, Href.to("edit", object))) : List.of();
+        return mayEdit(request) && !CarriedFileNames.isFile(object)
+                ? List.of(new Button("Edit", "Edit " + object, Href.to("edit", object)))
+                : List.of();
     }
 
     static PageView object(PageRequest request) throws InterruptedException {

@@ -115,7 +115,7 @@ public final class ExposureGuard {
      * authors of a shared configuration the node's rights in the store.
      */
     public boolean allowsClientKey(Path key, YamlValue value) {
-        if (policy.secrets().stream().map(ExposureGuard::resolved).anyMatch(resolved(key)::equals)) {
+        if (isOwnKey(key)) {
             return reject(value, key + " is this node's own key. Issue a separate certificate for the pool.");
         }
         return isOutsideData(key, value);
@@ -129,6 +129,11 @@ public final class ExposureGuard {
             }
         }
         return true;
+    }
+
+    /** Returns whether a path leads to a key that the node file names. */
+    public boolean isOwnKey(Path file) {
+        return policy.secrets().stream().map(ExposureGuard::resolved).anyMatch(resolved(file)::equals);
     }
 
     /** Records an error at each exposed file that is a secret, and at each directory that contains one. */
@@ -204,7 +209,7 @@ public final class ExposureGuard {
     }
 
     /** A path that cannot be resolved cannot be opened either, so it is compared as it is written. */
-    static Path resolved(Path path) {
+    public static Path resolved(Path path) {
         Path absolute = path.toAbsolutePath();
         try {
             return AllowedDirectories.real(absolute);

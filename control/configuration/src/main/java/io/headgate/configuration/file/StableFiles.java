@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Guards against loading a half-written file: waits until a file has stopped changing, and checks afterwards that it is
@@ -48,6 +49,11 @@ public final class StableFiles {
                 return;
             }
         }
+    }
+
+    /** Returns whether every file passes a test. */
+    public boolean allMatch(Predicate<Path> test) {
+        return stamps.keySet().stream().allMatch(test);
     }
 
     /** Whether no file has changed since; {@code opening} is told of each before it is looked at. */

@@ -12,11 +12,10 @@ import org.jspecify.annotations.Nullable;
 record AuthSurroundings(CertificateFiles files, ReferencedFiles referenced, DeclaredNames pools) implements AuthScope {
     @Override
     public CertificateFiles.@Nullable Loaded<byte[]> privateFile(YamlValue value, long maxBytes) {
-        Path path = referenced.file(value);
+        Path path = referenced.secret(value);
         if (path == null) {
             return null;
         }
-        referenced.exposure().addSecret(path);
         byte[] content = referenced.isElsewhere(path, value)
                 ? new byte[0]
                 : ReferencedFiles.bytes(path, value, maxBytes, "a file");

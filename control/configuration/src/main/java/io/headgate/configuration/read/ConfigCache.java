@@ -1,5 +1,6 @@
 package io.headgate.configuration.read;
 
+import io.headgate.configuration.file.CarriedFiles;
 import io.headgate.configuration.file.FileStamp;
 import io.headgate.configuration.file.StableFiles;
 import io.headgate.configuration.model.PoolConfig;
@@ -106,9 +107,16 @@ public final class ConfigCache {
      * @param compiler asked whether this was compiled before from other versions of its files
      */
     @Nullable
-    Compiled get(Sources sources, Consumer<Path> opening, Function<Boolean, @Nullable Compiled> compiler) {
+    Compiled get(
+            Sources sources,
+            Consumer<Path> opening,
+            CarriedFiles carried,
+            Function<Boolean, @Nullable Compiled> compiler) {
         Compiled known = accepted.get(sources);
-        Compiled compiled = known != null && known.files().areSame(opening) ? known : compiler.apply(known != null);
+        boolean isSame = known != null
+                && known.files().allMatch(carried::isCurrent)
+                && known.files().areSame(opening);
+        Compiled compiled = isSame ? known : compiler.apply(known != null);
         if (compiled != null) {
             used.put(sources, compiled);
         }

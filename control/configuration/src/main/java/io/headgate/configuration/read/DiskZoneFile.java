@@ -8,17 +8,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.function.Consumer;
 
 /**
  * Opens a zone file on disk, and the files that it includes, for the zone file parser.
  *
- * @param opening told of it before it is looked at
+ * @param files resolves includes, and is told of each file before it is opened
  * @param seen gets it, and those that it includes
  * @param isNewVersion whether another version of the zone is served
  */
-record DiskZoneFile(Path path, Consumer<Path> opening, StableFiles seen, boolean isNewVersion)
-        implements ZoneFile.Text {
+record DiskZoneFile(Path path, ReferencedFiles files, StableFiles seen, boolean isNewVersion) implements ZoneFile.Text {
     @Override
     public String name() {
         return path.toString();
@@ -31,8 +29,9 @@ record DiskZoneFile(Path path, Consumer<Path> opening, StableFiles seen, boolean
 
     @Override
     public InputStream open() throws IOException {
-        opening.accept(path);
-        seen.add(path, isNewVersion);
+        files.opening().accept(path);
+        // A carried file is complete once it exists.
+        seen.add(path, isNewVersion && !files.carried().holds(path));
         if (Files.exists(path) && !Files.isRegularFile(path)) {
             throw new FileNotFoundException(path + " is not a regular file");
         }
@@ -42,6 +41,6 @@ record DiskZoneFile(Path path, Consumer<Path> opening, StableFiles seen, boolean
     /** Names are relative to the file that has them, as those of its own folder go with it. */
     @Override
     public ZoneFile.Text included(String name) {
-        return new DiskZoneFile(path.resolveSibling(name).normalize(), opening, seen, isNewVersion);
+        return new DiskZoneFile(files.included(path, name), files, seen, isNewVersion);
     }
 }

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the GeoDNS maps under {@code dns}. It runs before the hosts are read, because they refer to the maps. */
 final class DnsMapReader {
+    /** Stands in for a map whose file only the nodes have. */
+    private static final SiteMap ON_THE_NODES = SiteMap.of(Map.of(), List.of());
 
     private final DeclaredNames sites;
     private final ReferencedFiles files;
@@ -85,6 +87,9 @@ final class DnsMapReader {
     }
 
     private @Nullable SiteMap ofFile(Path file, YamlValue value) {
+        if (files.isElsewhere(file, value)) {
+            return ON_THE_NODES;
+        }
         String text = files.mapText(file, value);
         if (text == null) {
             return null;
@@ -99,6 +104,9 @@ final class DnsMapReader {
         Path file = files.file(value);
         if (file == null) {
             return null;
+        }
+        if (files.isElsewhere(file, value)) {
+            return ON_THE_NODES;
         }
         var sources = new ConfigCache.MapSources(file, FileStamp.of(file), places);
         Located known = files.accepted().map(sources);

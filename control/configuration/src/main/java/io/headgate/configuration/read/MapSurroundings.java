@@ -17,7 +17,7 @@ record MapSurroundings(ReferencedFiles files) implements MapScope {
     @Override
     public @Nullable MapText file(YamlValue value) {
         Path path = files.file(value);
-        if (path == null || !files.exposure().allowsContent(path, value)) {
+        if (path == null || !(files.carried().holds(path) || files.exposure().allowsContent(path, value))) {
             return null;
         }
         byte[] bytes = files.isElsewhere(path, value)

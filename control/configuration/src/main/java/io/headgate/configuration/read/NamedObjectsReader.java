@@ -76,13 +76,13 @@ final class NamedObjectsReader {
                 : new DeclaredMaps(maps, names(ObjectKind.MAPS), new MapSurroundings(files)).during(reader);
     }
 
-    NamedObjects read(CertificateFiles files, AuthScope auth, DeclaredNames pools) {
+    NamedObjects read(ReferencedFiles referenced, CertificateFiles files, AuthScope auth, DeclaredNames pools) {
         Map<ObjectKind<?>, YamlValue.Reader<Named, ?>> readers = Map.ofEntries(
                 reader(ObjectKind.SITES, SiteReader::read),
                 reader(ObjectKind.DATA_STORES, entry -> DataStoreReader.read(entry, names(ObjectKind.SITES))),
                 reader(ObjectKind.MAPS, entry -> DeclaredMaps.read(entry)),
                 reader(ObjectKind.LIMITS, LimitReader::read),
-                reader(ObjectKind.SCALING, ScalingReader::read),
+                reader(ObjectKind.SCALING, entry -> ScalingReader.read(entry, referenced)),
                 reader(ObjectKind.ISSUERS, entry -> new IssuerReader(files).read(entry)),
                 reader(ObjectKind.AUTHENTICATORS, entry -> AuthenticatorReader.read(entry, auth)),
                 reader(ObjectKind.TOPICS, entry -> TopicReader.read(entry, files)),

@@ -96,11 +96,10 @@ public final class OutboundProxyReader {
     }
 
     private static @Nullable Path passwordFile(YamlValue value, ReferencedFiles files) {
-        Path file = files.file(value);
+        Path file = files.secret(value);
         if (file == null) {
             return null;
         }
-        files.exposure().addSecret(file);
         return Files.isRegularFile(file) && Files.isReadable(file)
                 ? file
                 : value.error(

@@ -471,13 +471,11 @@ final class PoolReader {
         }
         YamlValue key = separateKey == null ? cert : separateKey;
         ListenerConfig.Certificate certificate = files.certificate(section.at(), cert, separateKey);
-        if (certificate == null || !files.exposure().allowsClientKey(certificate.key(), key)) {
+        if (certificate == null || !files.allowsClientKey(certificate.key(), key)) {
             return null;
         }
         CertifiedKey certified = certificate.certified();
-        if (certified != null
-                && certified.isFromArchive()
-                && !files.exposure().allowsClientKey(certificate.cert(), cert)) {
+        if (certified != null && certified.isFromArchive() && !files.allowsClientKey(certificate.cert(), cert)) {
             return null;
         }
         String algorithm = certified == null ? null : certified.privateKey().getAlgorithm();

@@ -2,6 +2,7 @@ package io.headgate.configuration.read;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.headgate.configuration.file.FileUse;
 import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.tls.CertificateFiles;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
@@ -64,11 +65,10 @@ final class ReferencedCertificateFiles implements CertificateFiles {
 
     @Override
     public @Nullable Loaded<String> secret(YamlValue value) {
-        Path path = files.file(value);
+        Path path = files.secret(value);
         if (path == null) {
             return null;
         }
-        files.exposure().addSecret(path);
         if (files.isElsewhere(path, value)) {
             return new Loaded<>(path, "");
         }
@@ -87,7 +87,7 @@ final class ReferencedCertificateFiles implements CertificateFiles {
 
     private <T> @Nullable Loaded<List<T>> load(
             YamlValue value, Map<Path, Loaded<List<T>>> known, ReferencedFiles.Part<List<T>> part) {
-        Path path = files.file(value);
+        Path path = files.file(value, FileUse.CERTIFICATES);
         if (path == null) {
             return null;
         }

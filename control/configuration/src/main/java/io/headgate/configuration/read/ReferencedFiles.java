@@ -1,9 +1,12 @@
 package io.headgate.configuration.read;
 
 import io.headgate.configuration.file.AllowedDirectories;
+import io.headgate.configuration.file.CarriedFiles;
+import io.headgate.configuration.file.CarriedFiles.Lookup;
 import io.headgate.configuration.file.ExposureGuard;
 import io.headgate.configuration.file.ExposurePolicy;
 import io.headgate.configuration.file.FileStamp;
+import io.headgate.configuration.file.FileUse;
 import io.headgate.configuration.model.AccessLogConfig.Destination;
 import io.headgate.configuration.model.ListenerConfig.Certificate;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
@@ -46,6 +49,7 @@ import org.jspecify.annotations.Nullable;
  * @param isFromOthers whether others than the node's owner write the configuration: they may not have it run any
  *     program
  * @param exposure checks the files, directories and sockets that clients can reach
+ * @param carried the files that travel with the configuration
  */
 public record ReferencedFiles(
         Path folder,
@@ -55,7 +59,8 @@ public record ReferencedFiles(
         Missing missing,
         @Nullable AllowedDirectories bounds,
         boolean isFromOthers,
-        ExposureGuard exposure) {
+        ExposureGuard exposure,
+        CarriedFiles carried) {
 
     /** What to make of a file that is not there. */
     public enum Missing {
@@ -87,7 +92,8 @@ public record ReferencedFiles(
                 missing,
                 bounds,
                 isFromOthers,
-                new ExposureGuard(isFromOthers ? ExposurePolicy.NOWHERE : ExposurePolicy.ANYWHERE));
+                new ExposureGuard(isFromOthers ? ExposurePolicy.NOWHERE : ExposurePolicy.ANYWHERE),
+                CarriedFiles.NONE);
     }
 
     /**
@@ -102,7 +108,12 @@ public record ReferencedFiles(
     /** Returns the same with a new guard for static roots, error pages and Unix sockets. */
     public ReferencedFiles exposing(ExposurePolicy policy) {
         return new ReferencedFiles(
-                folder, now, opening, accepted, missing, bounds, isFromOthers, new ExposureGuard(policy));
+                folder, now, opening, accepted, missing, bounds, isFromOthers, new ExposureGuard(policy), carried);
+    }
+
+    /** Returns the same for a revision with carried files. Call it after {@link #within}. */
+    public ReferencedFiles carrying(CarriedFiles files) {
+        return new ReferencedFiles(folder, now, opening, accepted, missing, bounds, isFromOthers, exposure, files);
     }
 
     /**
@@ -167,7 +178,7 @@ public record ReferencedFiles(
         if (value.isWord("system")) {
             return systemAuthorities();
         }
-        Path path = path(value);
+        Path path = path(value, FileUse.CERTIFICATES);
         if (path == null || isElsewhere(path, value)) {
             return path;
         }
@@ -177,6 +188,10 @@ public record ReferencedFiles(
 
     /** Whether a file has to be on the nodes and is not here, which is told. */
     boolean isElsewhere(Path path, YamlValue value) {
+        if (carried.holds(path)) {
+            // Only nodes unpack carried files.
+            return missing == Missing.ELSEWHERE;
+        }
         boolean isElsewhere = missing == Missing.ELSEWHERE && !Files.exists(path);
         if (isElsewhere) {
             value.warning(
@@ -195,8 +210,8 @@ public record ReferencedFiles(
     @Nullable
     Certificate certificate(SourcePosition at, YamlValue cert, @Nullable YamlValue separateKey) {
         YamlValue key = separateKey == null ? cert : separateKey;
-        Path certPath = path(cert);
-        Path keyPath = separateKey == null ? certPath : path(separateKey);
+        Path certPath = path(cert, separateKey == null ? FileUse.PRIVATE_KEY : FileUse.CERTIFICATES);
+        Path keyPath = separateKey == null ? certPath : path(separateKey, FileUse.PRIVATE_KEY);
         if (certPath == null || keyPath == null) {
             return null;
         }
@@ -224,6 +239,11 @@ public record ReferencedFiles(
             cert.warning(Kind.FILE, "clients may reject the certificate, because " + problem);
         }
         return new Certificate(at, certPath, keyPath, certified);
+    }
+
+    /** See {@link ExposureGuard#allowsClientKey}. A carried key is the configuration's own. */
+    boolean allowsClientKey(Path key, YamlValue value) {
+        return carried.holds(key) || exposure.allowsClientKey(key, value);
     }
 
     private Optional<FileStamp> stamp(Path path) {
@@ -278,28 +298,60 @@ public record ReferencedFiles(
         }
     }
 
-    /** A file that others read. */
+    /** Reads the name of a file that the caller opens. */
     @Nullable
-    Path file(YamlValue value) {
-        Path path = path(value);
+    Path file(YamlValue value, FileUse use) {
+        Path path = path(value, use);
         if (path != null) {
             opening.accept(path);
         }
         return path;
     }
 
+    /** Reads the name of a zone file or a map. */
+    @Nullable
+    Path file(YamlValue value) {
+        return file(value, FileUse.CONTENT);
+    }
+
     /** Reads the name of a file with credentials, which no route may serve. */
-    void secret(YamlValue value) {
-        Path path = file(value);
+    @Nullable
+    Path secret(YamlValue value) {
+        return secret(value, FileUse.ofSecret(value));
+    }
+
+    @Nullable
+    Path secret(YamlValue value, FileUse use) {
+        Path path = file(value, use);
         if (path != null) {
             exposure.addSecret(path);
         }
+        return path;
+    }
+
+    /**
+     * Resolves the name in a zone file's {@code $INCLUDE}.
+     *
+     * @throws IllegalArgumentException if the zone file may not include it
+     */
+    Path included(Path zoneFile, String name) {
+        return switch (carried.findIncluded(zoneFile, name)) {
+            case Lookup.CarriedAt(var path) -> path;
+            case Lookup.Forbidden(var reason) -> throw new IllegalArgumentException(reason);
+            case Lookup.NotCarried _ -> {
+                Path path = zoneFile.resolveSibling(name).normalize();
+                if (carried.holds(path) || exposure.isOwnKey(path)) {
+                    throw new IllegalArgumentException(path + " is private to the node, and cannot be included");
+                }
+                yield path;
+            }
+        };
     }
 
     /** Reads a directory whose files clients may get. It may be created later. */
     @Nullable
     Path exposedDirectory(YamlValue value) {
-        Path path = resolve(value);
+        Path path = locate(value, FileUse.STATIC_ROOT, this::resolve);
         if (path == null || !exposure.allowsDirectory(path, value)) {
             return null;
         }
@@ -313,8 +365,8 @@ public record ReferencedFiles(
 
     /** Reads the name of a file that clients may get, and returns its content: none if it is on the nodes only. */
     byte @Nullable [] exposedFile(YamlValue value, long maxBytes) {
-        Path path = resolve(value);
-        if (path == null || !exposure.allowsFile(path, value)) {
+        Path path = locate(value, FileUse.CONTENT, this::resolve);
+        if (path == null || !(carried.holds(path) || exposure.allowsFile(path, value))) {
             return null;
         }
         opening.accept(path);
@@ -352,7 +404,7 @@ public record ReferencedFiles(
                             + ". Add the program's directory to node.files in the node file.");
             return;
         }
-        Path path = path(value);
+        Path path = path(value, FileUse.PROGRAM);
         if (path != null && !isElsewhere(path, value) && !(Files.isRegularFile(path) && Files.isExecutable(path))) {
             value.error(Kind.FILE, path + " is not an executable file");
         }
@@ -413,12 +465,26 @@ public record ReferencedFiles(
     }
 
     /** Resolves the name of a file that the node reads or runs. */
-    private @Nullable Path path(YamlValue value) {
-        Path path = confined(value);
+    private @Nullable Path path(YamlValue value, FileUse use) {
+        Path path = locate(value, use, this::confined);
         if (path != null) {
             exposure.logs().addInput(path);
         }
         return path;
+    }
+
+    /** Returns the carried file of that name, or else what {@code local} resolves. The node file's names are local. */
+    private @Nullable Path locate(YamlValue value, FileUse use, YamlValue.Reader<YamlValue, Path> local) {
+        String name = value.text(TextRule.FILE);
+        if (name == null) {
+            return null;
+        }
+        accepted.noteFileReference();
+        return switch (exposure.logs().isInNodeFile(value) ? Lookup.LOCAL : carried.find(name, use, value)) {
+            case Lookup.CarriedAt(var path) -> path;
+            case Lookup.Forbidden(var reason) -> value.error(Kind.FILE, reason);
+            case Lookup.NotCarried _ -> local.read(value);
+        };
     }
 
     /** Resolves a name that {@code node.files} applies to. */
@@ -443,7 +509,10 @@ public record ReferencedFiles(
     private @Nullable Path resolve(YamlValue value, String name) {
         accepted.noteFileReference();
         try {
-            return folder.resolve(name).normalize();
+            Path path = folder.resolve(name).normalize();
+            return carried.holds(path)
+                    ? value.error(Kind.FILE, path + " is in the directory of carried files. Use the file's own name.")
+                    : path;
         } catch (InvalidPathException e) {
             return value.error(Kind.VALUE, value.shown() + " is not a valid file name: " + e.getReason());
         }

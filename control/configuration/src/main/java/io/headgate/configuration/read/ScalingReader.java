@@ -17,6 +17,7 @@ import io.headgate.configuration.yaml.YamlSection;
 import io.headgate.configuration.yaml.YamlValue;
 import io.headgate.configuration.yaml.YamlValue.Named;
 import java.math.BigDecimal;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -97,11 +98,11 @@ final class ScalingReader {
 
     private ScalingReader() {}
 
-    static @Nullable ScalingConfig read(Named entry) {
-        return entry.value().object(section -> scaling(section, entry));
+    static @Nullable ScalingConfig read(Named entry, ReferencedFiles files) {
+        return entry.value().object(section -> scaling(section, entry, files));
     }
 
-    private static @Nullable ScalingConfig scaling(YamlSection section, Named entry) {
+    private static @Nullable ScalingConfig scaling(YamlSection section, Named entry, ReferencedFiles files) {
         String pool = section.require("pool", value -> value.text(TextRule.ANY));
         String site = section.read("site", value -> value.text(TextRule.ANY));
         int least = section.integer("min-replicas", ScalingConfig.DEFAULT_LEAST, ScalingConfig.LEAST);
@@ -109,7 +110,7 @@ final class ScalingReader {
         List<Integer> sizes = section.read("sizes", ScalingReader::sizes);
         boolean reserve = section.flag("reserve", /* otherwise= */ true);
         Replica replica = section.require("replica", value -> value.object(ScalingReader::replica));
-        Metrics metrics = section.read("metrics", value -> value.object(ScalingReader::metrics));
+        Metrics metrics = section.read("metrics", value -> value.object(its -> metrics(its, files)));
         Policy policy = section.word("policy", Policy.TWO_WINDOWS, Policy.values());
         Behavior behavior = section.object("behavior", its -> behavior(its, policy));
         ScaleToZero sleep = section.object("sleep", ScalingReader::sleep);
@@ -193,16 +194,24 @@ final class ScalingReader {
         });
     }
 
-    private static @Nullable Metrics metrics(YamlSection section) {
+    /** Checks a file with {@code reader}, and returns its name as written, or its path if it is carried. */
+    private static @Nullable String fileName(
+            YamlValue value, ReferencedFiles files, YamlValue.Reader<YamlValue, Path> reader) {
+        String name = value.text(TextRule.FILE);
+        Path path = name == null ? null : reader.read(value);
+        return path != null && files.carried().holds(path) ? path.toString() : name;
+    }
+
+    private static @Nullable Metrics metrics(YamlSection section, ReferencedFiles files) {
         String address = section.require("prometheus", value -> value.text(ADDRESS));
         String cores = section.read("cpu", value -> value.text(EXPRESSION));
         String bytes = section.read("memory", value -> value.text(EXPRESSION));
         String label = section.read("label", value -> value.text(LABEL));
         Duration interval = section.duration("interval", Metrics.DEFAULT_INTERVAL, Metrics.INTERVAL);
-        String authority = section.read("ca", value -> value.text(TextRule.FILE));
+        String authority = section.read("ca", value -> fileName(value, files, files::authorities));
         String user = section.read("user", value -> value.text(USER));
-        String passwordFile = section.read("password-file", value -> value.text(TextRule.FILE));
-        String tokenFile = section.read("token-file", value -> value.text(TextRule.FILE));
+        String passwordFile = section.read("password-file", value -> fileName(value, files, files::secret));
+        String tokenFile = section.read("token-file", value -> fileName(value, files, files::secret));
         Map<String, String> headers = section.read("headers", Map.of(), ScalingReader::headers);
         if (!section.has("cpu") && !section.has("memory")) {
             section.missingOneOf("cpu", "memory");

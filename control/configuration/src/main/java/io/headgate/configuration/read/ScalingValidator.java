@@ -1,5 +1,6 @@
 package io.headgate.configuration.read;
 
+import io.headgate.configuration.file.FileUse;
 import io.headgate.configuration.model.ScalingConfig;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.DeclaredNames;
@@ -78,18 +79,7 @@ final class ScalingValidator {
         YamlValue cluster = actuator == null ? null : actuator.peek("kubernetes");
         YamlValue kubeconfig = cluster == null ? null : cluster.peek("kubeconfig");
         if (kubeconfig != null) {
-            files.secret(kubeconfig);
-        }
-        YamlValue metrics = entry.value().peek("metrics");
-        for (String key : new String[] {"password-file", "token-file"}) {
-            YamlValue secret = metrics == null ? null : metrics.peek(key);
-            if (secret != null) {
-                files.secret(secret);
-            }
-        }
-        YamlValue authority = metrics == null ? null : metrics.peek("ca");
-        if (authority != null) {
-            files.authorities(authority);
+            files.secret(kubeconfig, FileUse.KUBECONFIG);
         }
         for (String kind : new String[] {"exec", "local"}) {
             YamlValue its = actuator == null ? null : actuator.peek(kind);

@@ -86,7 +86,7 @@ public final class TopLevelReader {
 
         var certificateFiles = new ReferencedCertificateFiles(files);
         NamedObjects named =
-                objects.read(certificateFiles, new AuthSurroundings(certificateFiles, files, pools), pools);
+                objects.read(files, certificateFiles, new AuthSurroundings(certificateFiles, files, pools), pools);
         DeliveryConfig delivery = delivery(top, objects, certificateFiles);
         var maps = new DnsMapReader(sites, files).read(top.find("dns"));
         var admin = top.read("admin", value -> value.object(section -> admin(section, files)));

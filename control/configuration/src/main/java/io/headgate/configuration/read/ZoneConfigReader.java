@@ -91,9 +91,10 @@ final class ZoneConfigReader {
                 .get(
                         sources,
                         files.opening(),
+                        files.carried(),
                         isNewVersion -> file == null || sources.file() == null
                                 ? compile(sources, reader)
-                                : new ZoneFileLoader(file, files.opening(), problems -> refuse(reader, problems))
+                                : new ZoneFileLoader(file, files, problems -> refuse(reader, problems))
                                         .compile(sources.file(), sources, hosts, isNewVersion));
         if (compiled == null) {
             return null;

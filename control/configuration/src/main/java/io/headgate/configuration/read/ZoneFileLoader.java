@@ -31,14 +31,14 @@ final class ZoneFileLoader {
     private static final int MOST_TRIES = 3;
 
     private final YamlValue file;
-    private final Consumer<Path> opening;
+    private final ReferencedFiles files;
 
     /** Told what is wrong with what does not stand in the file. */
     private final Consumer<List<InvalidZoneException.Problem>> besides;
 
-    ZoneFileLoader(YamlValue file, Consumer<Path> opening, Consumer<List<InvalidZoneException.Problem>> besides) {
+    ZoneFileLoader(YamlValue file, ReferencedFiles files, Consumer<List<InvalidZoneException.Problem>> besides) {
         this.file = file;
-        this.opening = opening;
+        this.files = files;
         this.besides = besides;
     }
 
@@ -47,7 +47,7 @@ final class ZoneFileLoader {
     Compiled compile(Path path, Sources sources, List<SteeredHost> hosts, boolean isNewVersion) {
         for (int i = 0; i < MOST_TRIES; i++) {
             var seen = new StableFiles();
-            var text = new DiskZoneFile(path, opening, seen, isNewVersion);
+            var text = new DiskZoneFile(path, files, seen, isNewVersion);
             if (!HeapBudget.hasBytes(text.octets() * BYTES_PER_OCTET)) {
                 return file.error(Kind.FILE, "not enough memory to load " + path + ". Raise the heap size.");
             }
@@ -57,7 +57,7 @@ final class ZoneFileLoader {
             } catch (IOException e) {
                 return file.error(Kind.FILE, path + " cannot be read: " + e);
             }
-            if (seen.areSame(opening)) {
+            if (seen.areSame(files.opening())) {
                 return compiled(outcome, seen);
             }
         }

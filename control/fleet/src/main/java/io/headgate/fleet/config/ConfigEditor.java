@@ -1,8 +1,10 @@
 package io.headgate.fleet.config;
 
+import io.headgate.base.Json;
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.error.ConfigRejectedException;
+import io.headgate.configuration.file.CarriedFiles;
 import io.headgate.configuration.model.ConfigRisks;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.objects.ConfigDiff;
@@ -16,6 +18,8 @@ import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.configuration.yaml.SpellingSuggestions;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.configuration.yaml.YamlNode.Member;
+import io.headgate.fleet.carry.CarriedFile;
+import io.headgate.fleet.carry.CarriedFileNames;
 import io.headgate.fleet.config.ConfigRepository.Difference;
 import io.headgate.store.Bytes;
 import java.util.ArrayList;
@@ -29,6 +33,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +77,8 @@ public final class ConfigEditor {
      * @param isDecision whether the edit determines all drains of its objects; if not, those that it omits are kept
      * @param drains the owners' drains of those sites in {@code objects} that a {@link ConfigChange.Drain} changes
      * @param isImport whether the objects are an imported configuration, which must not overwrite an unrelated one
+     * @param carryKey supplies the operator's key for the fingerprints of secrets; null unless the files that {@code
+     *     objects} name are to be carried
      */
     public record EditRequest(
             SortedMap<ConfigObjectId, Member> objects,
@@ -80,7 +88,8 @@ public final class ConfigEditor {
             boolean force,
             boolean isDecision,
             Map<ConfigObjectId, SiteDrainEdit> drains,
-            boolean isImport) {
+            boolean isImport,
+            @Nullable Supplier<byte[]> carryKey) {
         /**
          * Creates the request for a file. Its author may not know the current drains, so those that it omits are kept.
          */
@@ -98,11 +107,17 @@ public final class ConfigEditor {
                     force,
                     /* isDecision= */ false,
                     /* drains= */ Map.of(),
-                    /* isImport= */ false);
+                    /* isImport= */ false,
+                    /* carryKey= */ null);
         }
 
         public EditRequest withImport(boolean isImport) {
-            return new EditRequest(objects, removed, isWhole, base, force, isDecision, drains, isImport);
+            return new EditRequest(objects, removed, isWhole, base, force, isDecision, drains, isImport, carryKey);
+        }
+
+        /** Returns the request that also carries the files that its objects name. */
+        public EditRequest carrying(Supplier<byte[]> key) {
+            return new EditRequest(objects, removed, isWhole, base, force, isDecision, drains, isImport, key);
         }
     }
 
@@ -134,6 +149,19 @@ public final class ConfigEditor {
             List<ConfigDiff> diffs,
             List<ConfigProblem> warnings,
             @Nullable Configuration forced) {
+        Plan with(CarriedFileEdit.FileChanges files) {
+            SortedMap<ConfigObjectId, String> written = new TreeMap<>(difference.written());
+            written.putAll(files.written());
+            Set<ConfigObjectId> removed = new HashSet<>(difference.removed());
+            removed.addAll(files.removed());
+            return new Plan(
+                    current,
+                    new Difference(written, removed, difference.entries()),
+                    Stream.concat(diffs.stream(), files.diffs().stream()).toList(),
+                    Stream.concat(warnings.stream(), files.warnings().stream()).toList(),
+                    forced);
+        }
+
         Plan writing(Map<Bytes, Bytes> entries) {
             var extended = new Difference(difference.written(), difference.removed(), entries);
             return new Plan(current, extended, diffs, warnings, forced);
@@ -201,7 +229,8 @@ public final class ConfigEditor {
                 force,
                 /* isDecision= */ true,
                 drains,
-                /* isImport= */ false);
+                /* isImport= */ false,
+                /* carryKey= */ null);
     }
 
     /** As {@link #apply(EditRequest, Attribution)}, but writes nothing. */
@@ -250,7 +279,8 @@ public final class ConfigEditor {
             }
             return piece(id, restored, existing);
         });
-        return plan(current, now, next, force, notes);
+        var carried = new CarriedFileEdit(repository, files.folder(), current, old, /* request= */ null);
+        return plan(current, now, next, carried, force, notes).with(carried.changes());
     }
 
     private ConfigRevision required(long number) {
@@ -341,7 +371,8 @@ public final class ConfigEditor {
             removed.removeAll(editRequest.objects().keySet());
         }
         for (ConfigObjectId id : removed) {
-            if (next.remove(id) != null) {
+            if (next.remove(id) != null
+                    || (CarriedFileNames.isFile(id) && current.objects().containsKey(id.toString()))) {
                 conflict(id, from, current).ifPresent(conflicts::add);
             } else {
                 List<String> names =
@@ -368,7 +399,19 @@ public final class ConfigEditor {
                 notes.add(DrainKey.warning(id, site, edit.warning()));
             }
         });
-        return plan(current, before, next, editRequest.force(), notes).writing(entries);
+        var carried = new CarriedFileEdit(repository, files.folder(), current, current, editRequest);
+        Plan plan =
+                plan(current, before, next, carried, editRequest.force(), notes).writing(entries);
+        if (editRequest.isDecision()) {
+            // A drain must not wait for the files to be fetched. It keeps them all.
+            return plan;
+        }
+        CarriedFileEdit.FileChanges changes = carried.changes();
+        changes.written().keySet().forEach(id -> conflict(id, from, current).ifPresent(conflicts::add));
+        if (!conflicts.isEmpty()) {
+            throw new ConfigRejectedException(conflicts);
+        }
+        return plan.with(changes);
     }
 
     /** Pairs a new object with its text. Reuses the stored text if the object is unchanged. */
@@ -419,16 +462,17 @@ public final class ConfigEditor {
             ConfigRevision current,
             SortedMap<ConfigObjectId, Piece> before,
             SortedMap<ConfigObjectId, Piece> next,
+            CarriedFileEdit carried,
             boolean force,
             List<ConfigProblem> notes) {
-        ConfigResult.Valid valid = switch (read(next)) {
+        ConfigResult.Valid valid = switch (read(next, carried.files())) {
             case ConfigResult.Valid accepted -> accepted;
             case ConfigResult.Invalid(var problems) ->
                 throw new ConfigRejectedException(
                         problems.stream().map(ConfigProblem::toString).toList());
         };
         List<String> risks = force || current.number() == 0 ? List.of() : ConfigRisks.of(valid.configuration());
-        if (!risks.isEmpty() && read(before) instanceof ConfigResult.Valid(var served, var _)) {
+        if (!risks.isEmpty() && read(before, carried.currentFiles()) instanceof ConfigResult.Valid(var served, var _)) {
             List<String> fresh = new ArrayList<>(risks);
             fresh.removeAll(ConfigRisks.of(served));
             if (!fresh.isEmpty()) {
@@ -475,10 +519,10 @@ public final class ConfigEditor {
         return members;
     }
 
-    private ConfigResult read(SortedMap<ConfigObjectId, Piece> pieces) {
+    private ConfigResult read(SortedMap<ConfigObjectId, Piece> pieces, CarriedFiles carried) {
         return ConfigReader.read(
                 ConfigObjects.join(SourcePosition.wholeFile("the shared configuration"), members(pieces)),
-                files,
+                files.carrying(carried),
                 scopeOf(pieces.keySet()));
     }
 
@@ -541,7 +585,14 @@ public final class ConfigEditor {
     }
 
     private List<ConfigDiff> diffs(ConfigRevision before, ConfigRevision after, Set<ConfigObjectId> ids) {
-        return diffs(pieces(before, ids::contains), pieces(after, ids::contains));
+        List<ConfigDiff> diffs = diffs(pieces(before, ids::contains), pieces(after, ids::contains));
+        diffs.addAll(CarriedFileEdit.diffs(fileTexts(before, ids::contains), fileTexts(after, ids::contains)));
+        return diffs;
+    }
+
+    private Map<ConfigObjectId, String> fileTexts(ConfigRevision revision, Predicate<ConfigObjectId> wanted) {
+        return repository.texts(
+                revision, CarriedFileEdit.ids(revision).stream().filter(wanted).toList());
     }
 
     private static List<ConfigDiff> diffs(
@@ -571,11 +622,15 @@ public final class ConfigEditor {
         return piece == null ? null : piece.member;
     }
 
-    /** Some objects of a revision, or all, as a document. */
+    /** Returns some objects of a revision, or all, as a document. Carried files are described only if requested. */
     public Mapping document(ConfigRevision revision, Set<ConfigObjectId> wanted) {
-        SortedMap<ConfigObjectId, Member> members = members(pieces(
-                revision,
-                id -> wanted.isEmpty() || wanted.contains(id) || wanted.contains(new ConfigObjectId(id.kind(), ""))));
+        Predicate<ConfigObjectId> isWanted =
+                id -> wanted.contains(id) || wanted.contains(new ConfigObjectId(id.kind(), ""));
+        SortedMap<ConfigObjectId, Member> members =
+                members(pieces(revision, id -> wanted.isEmpty() || isWanted.test(id)));
+        SortedMap<ConfigObjectId, String> carried = new TreeMap<>(fileTexts(revision, isWanted));
+        carried.forEach((id, text) ->
+                members.put(id, ConfigObjects.member(id.toString(), Json.line(CarriedFile.summary(text)))));
         return ConfigObjects.join(SourcePosition.wholeFile("revision " + revision.number()), members);
     }
 
@@ -583,13 +638,13 @@ public final class ConfigEditor {
         return pieces(revision, _ -> true);
     }
 
-    /** Returns the selected objects of a revision, and fetches only those that are not cached. */
+    /** Returns the selected objects of a revision, except carried files. Fetches only those that are not cached. */
     private SortedMap<ConfigObjectId, Piece> pieces(ConfigRevision revision, Predicate<ConfigObjectId> wanted) {
         SortedMap<ConfigObjectId, Piece> pieces = new TreeMap<>();
         List<ConfigObjectId> unknown = new ArrayList<>();
         revision.objects().forEach((name, ref) -> {
             ConfigObjectId id = ConfigObjectId.parse(name);
-            if (wanted.test(id)) {
+            if (!CarriedFileNames.isFile(id) && wanted.test(id)) {
                 Piece piece = known.get(cacheKey(ref, id));
                 if (piece == null) {
                     unknown.add(id);

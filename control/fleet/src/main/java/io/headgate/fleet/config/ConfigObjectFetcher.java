@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 
 /**
  * Fetches many configuration objects from the store, whether their keys are scattered, form one batch, or are all there
@@ -33,9 +34,11 @@ final class ConfigObjectFetcher {
         int pageSize = Math.clamp(wanted.size(), 1, MAX_PAGE_SIZE);
         Bytes next = wanted.isEmpty() ? null : wanted.first();
         while (next != null) {
-            List<KeyValue> page = store.range(new KeyRange(next, ConfigStoreKeys.OBJECTS.to()), pageSize);
+            Bytes end = readAheadEnd(next);
+            List<KeyValue> page = store.range(new KeyRange(next, end), pageSize);
             if (page.isEmpty()) {
-                break;
+                next = wanted.ceiling(end);
+                continue;
             }
             int before = found.size();
             page.stream()
@@ -46,5 +49,13 @@ final class ConfigObjectFetcher {
             next = wanted.higher(page.getLast().key());
         }
         return found;
+    }
+
+    /** Carried files are large, so they are read batch by batch, each of which has a limited total size. */
+    private static Bytes readAheadEnd(Bytes key) {
+        Bytes files = ConfigStoreKeys.FILES.from();
+        return key.compareTo(files) < 0
+                ? files
+                : Objects.requireNonNull(ConfigStoreKeys.batchOf(key).to());
     }
 }

@@ -40,10 +40,10 @@ public final class ConfigRepository {
     public static final int LAYOUT = StoredRevision.LAYOUT;
 
     /**
-     * Nodes report this level. Level 1 has endpoint drains and the system tables that the console reads, and level 2
-     * data stores.
+     * Nodes report this level. Level 1 has endpoint drains and the system tables that the console reads, level 2 data
+     * stores, and level 3 carried files.
      */
-    public static final int FEATURE_LEVEL = 2;
+    public static final int FEATURE_LEVEL = 3;
 
     /** The watch for future revisions. {@link WatchUpdate#of} converts its events. */
     public static final WatchRequest CHANGES = new WatchRequest(
@@ -342,10 +342,16 @@ public final class ConfigRepository {
 
     /** Returns the names of the running nodes that would reject a revision with a feature. */
     List<String> nodesWithout(Predicate<NodeCapabilities> feature) {
-        return store.range(ConfigStoreKeys.NODES, 0).stream()
-                .flatMap(report -> NodeCapabilities.of(report).stream())
+        return nodes().stream()
                 .filter(feature.negate())
                 .map(NodeCapabilities::node)
+                .toList();
+    }
+
+    /** Returns the capabilities of the running nodes. */
+    List<NodeCapabilities> nodes() {
+        return store.range(ConfigStoreKeys.NODES, 0).stream()
+                .flatMap(report -> NodeCapabilities.of(report).stream())
                 .toList();
     }
 

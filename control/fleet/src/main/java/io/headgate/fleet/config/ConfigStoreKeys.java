@@ -26,6 +26,9 @@ final class ConfigStoreKeys {
     private static final String OBJECTS_ROOT = ROOT + "objects/";
     static final KeyRange OBJECTS = KeyRange.prefix(Bytes.of(OBJECTS_ROOT));
 
+    /** The batches of carried files. They sort after all others, so that reading ahead never meets their values. */
+    static final KeyRange FILES = KeyRange.prefix(Bytes.of(OBJECTS_ROOT + fileBatch("")));
+
     private static final String REVISIONS_ROOT = ROOT + "revisions/";
     static final KeyRange REVISIONS = KeyRange.prefix(Bytes.of(REVISIONS_ROOT));
 
@@ -60,6 +63,17 @@ final class ConfigStoreKeys {
 
     static Bytes object(String batch, String id) {
         return Bytes.of(OBJECTS_ROOT + batch + "/" + id);
+    }
+
+    /** Returns the batch of the carried files that are written with a batch of other objects. */
+    static String fileBatch(String batch) {
+        return "files-" + batch;
+    }
+
+    /** Returns the keys of the batch that a key of an object is in. */
+    static KeyRange batchOf(Bytes object) {
+        String key = object.text();
+        return KeyRange.prefix(Bytes.of(key.substring(0, key.indexOf('/', OBJECTS_ROOT.length()) + 1)));
     }
 
     /** A part of the list of a revision's objects. */

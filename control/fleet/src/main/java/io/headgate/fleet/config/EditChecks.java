@@ -44,6 +44,15 @@ final class EditChecks {
         }
     }
 
+    /** @throws ConfigRejectedException if a node cannot read carried files */
+    static void checkCarriedFiles(ConfigRepository repository) {
+        List<String> older = repository.nodesWithout(NodeCapabilities::readsCarriedFiles);
+        if (!older.isEmpty()) {
+            throw new ConfigRejectedException(List.of("files cannot be carried while nodes run an earlier release: "
+                    + ProblemCollector.listed(older) + ". Upgrade them first."));
+        }
+    }
+
     /** Returns a warning for each written, drained site at which traffic may follow a writer. */
     static List<ConfigProblem> drainWarnings(Configuration next, Set<ConfigObjectId> written) {
         List<String> dataStores = next.all(ObjectKind.DATA_STORES).stream()

@@ -1,8 +1,10 @@
 package io.headgate.fleet.config;
 
 import io.headgate.base.Json;
+import io.headgate.fleet.carry.SealingRecipient;
 import io.headgate.fleet.store.UnparsableRecordException;
 import io.headgate.store.KeyValue;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -12,9 +14,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param layout the newest storage layout of revisions; null for the first one
  * @param featureLevel see {@link ConfigRepository#FEATURE_LEVEL}; null for 0
+ * @param sealingPublicKeys oldest first; null if it reports none
  */
 record NodeCapabilities(
-        String node, @Nullable Integer layout, @Nullable Integer featureLevel) {
+        String node,
+        @Nullable Integer layout,
+        @Nullable Integer featureLevel,
+        @Nullable List<SealingRecipient> sealingPublicKeys) {
     NodeCapabilities {
         Objects.requireNonNull(node);
     }
@@ -24,11 +30,23 @@ record NodeCapabilities(
         return UnparsableRecordException.tryParse(report, value -> Json.read(value.toArray(), NodeCapabilities.class))
                 .or(() -> report.lease() == 0
                         ? Optional.empty()
-                        : Optional.of(new NodeCapabilities(report.key().text(), null, null)));
+                        : Optional.of(new NodeCapabilities(report.key().text(), null, null, null)));
     }
 
     boolean readsNewestLayout() {
         return layout != null && layout >= StoredRevision.LAYOUT;
+    }
+
+    boolean readsCarriedFiles() {
+        return featureLevel != null && featureLevel >= 3;
+    }
+
+    List<SealingRecipient> recipients() {
+        return sealingPublicKeys == null ? List.of() : sealingPublicKeys;
+    }
+
+    boolean hasSealingKey(String keyId) {
+        return recipients().stream().anyMatch(key -> key.keyId().equals(keyId));
     }
 
     boolean readsDataStores() {

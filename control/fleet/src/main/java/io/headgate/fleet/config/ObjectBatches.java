@@ -56,6 +56,7 @@ final class ObjectBatches {
 
     private void clear(String batch) {
         store.delete(ConfigStoreKeys.objects(batch));
+        store.delete(ConfigStoreKeys.objects(ConfigStoreKeys.fileBatch(batch)));
         store.delete(ConfigStoreKeys.lists(batch));
     }
 

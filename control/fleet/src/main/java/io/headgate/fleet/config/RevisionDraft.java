@@ -1,6 +1,7 @@
 package io.headgate.fleet.config;
 
 import io.headgate.configuration.error.ConfigRejectedException;
+import io.headgate.fleet.carry.CarriedFileNames;
 import io.headgate.fleet.config.ConfigRepository.Difference;
 import io.headgate.fleet.config.ConfigRevision.ObjectRef;
 import io.headgate.store.Bytes;
@@ -31,8 +32,9 @@ record RevisionDraft(
         Map<Bytes, Bytes> values = new TreeMap<>();
         difference.removed().forEach(object -> changes.put(object.toString(), null));
         difference.written().forEach((object, text) -> {
-            changes.put(object.toString(), new ObjectRef(number, id));
-            values.put(ConfigStoreKeys.object(id, object.toString()), sized(object.toString(), Bytes.of(text)));
+            String batch = CarriedFileNames.isFile(object) ? ConfigStoreKeys.fileBatch(id) : id;
+            changes.put(object.toString(), new ObjectRef(number, batch));
+            values.put(ConfigStoreKeys.object(batch, object.toString()), sized(object.toString(), Bytes.of(text)));
         });
         SortedMap<String, ObjectRef> objects = RevisionReader.changed(current.objects(), changes);
         return new RevisionDraft(new ConfigRevision(number, id, time, author, message, objects), changes, values);

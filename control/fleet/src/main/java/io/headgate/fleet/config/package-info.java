@@ -15,7 +15,8 @@
  *   <li>{@code head}: the number and id of the latest revision. It is written last, and followers watch it.
  *   <li>{@code revisions/NUMBER}: a {@code StoredRevision}.
  *   <li>{@code objects/BATCH/KIND/NAME}: one object, never modified once written. A batch is the set of objects written
- *       for one change.
+ *       for one change. Its carried files are in the batch {@code files-BATCH}; see
+ *       {@code io.headgate.fleet.carry}.
  *   <li>{@code all/BATCH/PART}: the full list of objects of the revision with that id, if it has its own list.
  *   <li>{@code begun/BATCH}: marks a batch that is being written and has no revision yet.
  *   <li>{@code drains/SITE}: the owners of a site's drains; see {@code SiteDrainLedger}.

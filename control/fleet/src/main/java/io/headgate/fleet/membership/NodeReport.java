@@ -2,9 +2,11 @@ package io.headgate.fleet.membership;
 
 import io.headgate.base.Json;
 import io.headgate.configuration.model.Configuration;
+import io.headgate.fleet.carry.SealingRecipient;
 import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.config.ConfigRevision;
 import io.headgate.fleet.secrets.FleetSecrets;
+import io.headgate.fleet.secrets.SealingKeys;
 import io.headgate.fleet.store.UnparsableRecordException;
 import io.headgate.store.Bytes;
 import io.headgate.store.KeyRange;
@@ -40,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * @param sealingKeys the ids of its sealing keys; null: it has none, or its release does not report them
  * @param featureLevel its {@link ConfigRepository#FEATURE_LEVEL}; null for 0
  * @param traffic null if its release does not report that
+ * @param sealingPublicKeys the public keys for carried secrets, oldest first; null like {@code sealingKeys}
  */
 public record NodeReport(
         String node,
@@ -59,7 +62,8 @@ public record NodeReport(
         @Nullable Integer sqlFormat,
         @Nullable List<String> sealingKeys,
         @Nullable Integer featureLevel,
-        @Nullable NodeTraffic traffic)
+        @Nullable NodeTraffic traffic,
+        @Nullable List<SealingRecipient> sealingPublicKeys)
         implements FleetSecrets.Holder {
     /** The newest format of SQL tables that this release reads. */
     public static final int SQL_FORMAT = 3;
@@ -118,7 +122,8 @@ public record NodeReport(
                 .sqlFormat(sqlFormat)
                 .sealingKeys(sealingKeys)
                 .featureLevel(featureLevel)
-                .traffic(traffic);
+                .traffic(traffic)
+                .sealingPublicKeys(sealingPublicKeys);
     }
 
     /** Returns the report of a node that serves nothing yet. */
@@ -165,9 +170,12 @@ public record NodeReport(
         return toBuilder().answers(address).build();
     }
 
-    /** Returns the same report with other ids of sealing keys. */
-    public NodeReport sealingWith(@Nullable List<String> keyIds) {
-        return toBuilder().sealingKeys(keyIds).build();
+    /** Returns the same report with the ids and public keys of these sealing keys, or of none. */
+    public NodeReport sealingWith(@Nullable SealingKeys keys) {
+        return toBuilder()
+                .sealingKeys(keys == null ? null : keys.ids())
+                .sealingPublicKeys(keys == null ? null : keys.recipients())
+                .build();
     }
 
     /** Returns the same report with another {@link #traffic}. */
@@ -275,6 +283,7 @@ public record NodeReport(
         private @Nullable List<String> sealingKeys;
         private @Nullable Integer featureLevel = ConfigRepository.FEATURE_LEVEL;
         private @Nullable NodeTraffic traffic;
+        private @Nullable List<SealingRecipient> sealingPublicKeys;
 
         private Builder(String node, String identity) {
             this.node = node;
@@ -361,6 +370,11 @@ public record NodeReport(
             return this;
         }
 
+        public Builder sealingPublicKeys(@Nullable List<SealingRecipient> sealingPublicKeys) {
+            this.sealingPublicKeys = sealingPublicKeys;
+            return this;
+        }
+
         public NodeReport build() {
             return new NodeReport(
                     node,
@@ -380,7 +394,8 @@ public record NodeReport(
                     sqlFormat,
                     sealingKeys,
                     featureLevel,
-                    traffic);
+                    traffic,
+                    sealingPublicKeys);
         }
     }
 }

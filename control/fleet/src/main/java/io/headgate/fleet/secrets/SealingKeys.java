@@ -4,14 +4,22 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.headgate.base.PrivateFiles;
 import io.headgate.configuration.yaml.TextFile;
+import io.headgate.fleet.carry.SealingRecipient;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.SecureRandom;
+import java.security.spec.NamedParameterSpec;
+import java.security.spec.XECPrivateKeySpec;
+import java.security.spec.XECPublicKeySpec;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -22,9 +30,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
+import javax.crypto.KeyAgreement;
 import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys in the file of {@code node.sealing-keys}, which encrypt secrets in the store. Immutable. No message or
@@ -54,6 +64,9 @@ public final class SealingKeys {
 
     /** By id, in the order of the file. */
     private final Map<String, SecretKeySpec> keys;
+
+    /** Computed on first use. */
+    private volatile @Nullable List<SealingRecipient> recipients;
 
     /**
      * An encrypted secret.
@@ -163,10 +176,14 @@ public final class SealingKeys {
     }
 
     private static String idOf(byte[] key) {
+        return HexFormat.of().formatHex(derive(key, "headgate sealing key id"), 0, ID_BYTES);
+    }
+
+    private static byte[] derive(byte[] key, String purpose) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
             mac.init(new SecretKeySpec(key, "HmacSHA256"));
-            return HexFormat.of().formatHex(mac.doFinal("headgate sealing key id".getBytes(UTF_8)), 0, ID_BYTES);
+            return mac.doFinal(purpose.getBytes(UTF_8));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK has HMAC-SHA256", e);
         }
@@ -180,6 +197,48 @@ public final class SealingKeys {
     /** Returns the ids of the keys, oldest first. They are not secret. */
     public List<String> ids() {
         return List.copyOf(keys.keySet());
+    }
+
+    /** Returns the public keys to which carried secrets can be sealed, oldest first. They are not secret. */
+    public List<SealingRecipient> recipients() {
+        List<SealingRecipient> known = recipients;
+        if (known == null) {
+            known = keys.keySet().stream().map(this::recipient).toList();
+            recipients = known;
+        }
+        return known;
+    }
+
+    /** The public key is the product of the private key and the base point, whose u is 9 (RFC 7748, section 6.1). */
+    private SealingRecipient recipient(String keyId) {
+        try {
+            var basePoint = new XECPublicKeySpec(NamedParameterSpec.X25519, BigInteger.valueOf(9));
+            PublicKey base = KeyFactory.getInstance("X25519").generatePublic(basePoint);
+            KeyAgreement agreement = KeyAgreement.getInstance("X25519");
+            agreement.init(privateKey(keyId).orElseThrow());
+            agreement.doPhase(base, /* lastPhase= */ true);
+            // The X.509 encoding ends with the point.
+            byte[] encoded = base.getEncoded();
+            System.arraycopy(agreement.generateSecret(), 0, encoded, encoded.length - KEY_BYTES, KEY_BYTES);
+            return new SealingRecipient(keyId, Base64.getEncoder().encodeToString(encoded));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every JDK has X25519", e);
+        }
+    }
+
+    /** Derives the X25519 key that opens carried secrets; empty if the sealing key is not here. */
+    public Optional<PrivateKey> privateKey(String keyId) {
+        SecretKeySpec key = keys.get(keyId);
+        if (key == null) {
+            return Optional.empty();
+        }
+        var scalar =
+                new XECPrivateKeySpec(NamedParameterSpec.X25519, derive(key.getEncoded(), "headgate carried files"));
+        try {
+            return Optional.of(KeyFactory.getInstance("X25519").generatePrivate(scalar));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every JDK has X25519", e);
+        }
     }
 
     /** Encrypts a secret so that it can be unsealed only with the same {@code context}. */
