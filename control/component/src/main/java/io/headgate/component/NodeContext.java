@@ -61,7 +61,11 @@ public record NodeContext(
 
     /** Returns a file name for this node's state. Several nodes may share the default data directory. */
     public String stateName() {
-        String identity = node == null ? file.toAbsolutePath().normalize().toString() : node.name();
+        return stateName(node == null ? file.toAbsolutePath().normalize().toString() : node.name());
+    }
+
+    /** Like {@link #stateName()}, for the name of a node, or the absolute path of a standalone node's file. */
+    public static String stateName(String identity) {
         return UUID.nameUUIDFromBytes(identity.getBytes(StandardCharsets.UTF_8)).toString();
     }
 }

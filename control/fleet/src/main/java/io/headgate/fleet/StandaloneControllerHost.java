@@ -134,18 +134,29 @@ public final class StandaloneControllerHost implements AutoCloseable {
         }
     }
 
+    /** Copies a state file to a fleet's store, and returns whether it had state. A damaged one has none. */
+    public static boolean copy(Path file, Store target) {
+        SortedMap<String, String> values = read(file);
+        values.forEach((key, value) -> target.put(Bytes.of(key), Bytes.of(value)));
+        return !values.isEmpty();
+    }
+
     private void restore() {
+        inFile = read(file);
+        inFile.forEach((key, value) -> store.put(Bytes.of(key), Bytes.of(value)));
+    }
+
+    private static SortedMap<String, String> read(Path file) {
         if (!Files.exists(file)) {
-            return;
+            return new TreeMap<>();
         }
-        switch (Attempt.at(() -> Json.read(Files.readAllBytes(file), StateFile.class))) {
-            case Attempt.Made<StateFile>(var found) -> {
-                inFile = found.values();
-                inFile.forEach((key, value) -> store.put(Bytes.of(key), Bytes.of(value)));
-            }
-            case Attempt.Failed<StateFile>(var why) ->
+        return switch (Attempt.at(() -> Json.read(Files.readAllBytes(file), StateFile.class))) {
+            case Attempt.Made<StateFile>(var found) -> found.values();
+            case Attempt.Failed<StateFile>(var why) -> {
                 LOG.warn("cannot parse the state file {}: {}; starting with empty state", file, why);
-        }
+                yield new TreeMap<>();
+            }
+        };
     }
 
     private void save(boolean isLast) {

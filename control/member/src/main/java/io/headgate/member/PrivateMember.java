@@ -121,6 +121,11 @@ public final class PrivateMember implements EventStore, AutoCloseable {
         return store.query(query);
     }
 
+    /** Returns the member, for a command that works on a directory without opening ports. */
+    public RunningMember member() {
+        return member;
+    }
+
     CompletableFuture<BackupWriter> backup(boolean includesEvents) {
         return includesEvents ? member.backupWithEvents() : member.backup();
     }

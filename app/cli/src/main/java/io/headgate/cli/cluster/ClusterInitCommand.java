@@ -2,6 +2,16 @@ package io.headgate.cli.cluster;
 
 import io.headgate.cli.CommandError;
 import io.headgate.cli.DurationConverter;
+import io.headgate.cli.ProgressReporter;
+import io.headgate.cli.cluster.seed.BackupSeed;
+import io.headgate.cli.cluster.seed.ClusterSeed;
+import io.headgate.cli.cluster.seed.RunningNodes;
+import io.headgate.cli.cluster.seed.SingleMemberSeed;
+import io.headgate.cli.cluster.seed.StagedStore;
+import io.headgate.cli.cluster.seed.StandaloneSeed;
+import io.headgate.component.config.NodeFile;
+import io.headgate.configuration.error.ConfigRejectedException;
+import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.etcd.EtcdRequestLimits;
 import io.headgate.etcd.EtcdServerSettings;
 import io.headgate.fleet.secrets.SealingKeys;
@@ -18,15 +28,16 @@ import io.headgate.member.enrolment.JoinToken;
 import io.headgate.member.enrolment.MachineCredentials;
 import io.headgate.member.enrolment.MachineRole;
 import io.headgate.replica.HistoryRetention;
-import io.headgate.store.MemberStatus;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -37,10 +48,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "init",
         description = "Create a cluster with this machine as its first member: a CA, a sealing key, a node file and a"
-                + " context for your commands. Prints the command with which two more members join. Can be repeated.",
+                + " context for your commands. If --file is that of a stopped single node, the cluster takes over its"
+                + " configuration and state. Prints the command with which two more members join. Can be repeated.",
         mixinStandardHelpOptions = true)
 final class ClusterInitCommand implements Callable<Integer> {
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -63,6 +74,18 @@ final class ClusterInitCommand implements Callable<Integer> {
                     "Lifetime of the machines' certificates, which renew themselves (default: 2160h, or 90 days).")
     private Duration lifetime = Duration.ofDays(90);
 
+    @Option(
+            names = "--restore",
+            paramLabel = "BACKUP",
+            description = "Rebuild a cluster whose machines are lost from this backup.")
+    private @Nullable Path backup;
+
+    @Option(
+            names = "--sealing-keys",
+            paramLabel = "FILE",
+            description = "With --restore: the lost cluster's sealing.keys.")
+    private @Nullable Path sealingKeys;
+
     @Override
     public Integer call() throws InterruptedException {
         DurationConverter.check(spec, "--certificate-lifetime", lifetime, ClusterAuthority.LIFETIMES);
@@ -70,54 +93,120 @@ final class ClusterInitCommand implements Callable<Integer> {
     }
 
     private String init() throws IOException, GeneralSecurityException, InterruptedException {
-        var nodeInstaller = new NodeInstaller(options);
-        var contextInstaller = new ContextInstaller(options.context());
-        MachineCredentials node = nodeInstaller.credentials();
-        if (nodeInstaller.hasNodeFile(node)) {
-            return "This machine is already in a cluster. Start it with:\n  " + options.startCommand()
-                    + "\nTo add machines, run headgate cluster token create.\n";
+        if ((backup == null) != (sealingKeys == null)) {
+            throw new IllegalArgumentException("--restore and --sealing-keys require each other");
         }
+        BackupSeed restored = backup == null || sealingKeys == null
+                ? null
+                : new BackupSeed(backup, sealingKeys, options.file(), options.data());
+        var installer = new NodeInstaller(options);
+        MachineCredentials node = options.credentials();
+        if (installer.hasNodeFile(node)) {
+            return repeated(restored);
+        }
+        ClusterSeed seed = installer.hasOtherFile() ? converted() : restored;
+        if (seed == null) {
+            node = installer.credentials();
+        }
+        var contextInstaller = new ContextInstaller(options.context());
         MachineCredentials context = contextInstaller.credentials();
         if (context.isInstalled() && !node.isInstalled()) {
             throw new IOException(
                     "the context " + options.context() + " belongs to another cluster. Choose another --context.");
         }
-        EnrolledMachine founder = options.machine(options.name(), MachineRole.MEMBER, address, node);
+        URI peer = options.peerUrl(address);
+        for (int port : options.listeningPorts(MachineRole.MEMBER)) {
+            // Before the data directory records an address that cannot be used.
+            JoinProcedure.listen(address, port).close();
+        }
+        try (ProgressReporter work = ProgressReporter.on(spec);
+                SeededFounding seeded = seed == null ? null : new SeededFounding(options, seed)) {
+            work.isAt(() -> "creating the store");
+            if (seeded != null) {
+                seeded.stage(peer);
+            }
+            EnrolledMachine founder = options.machine(options.name(), MachineRole.MEMBER, address, node);
+            JoinToken token =
+                    found(founder, context, seeded == null ? options.data().resolve("store") : seeded.stagedStore());
+            contextInstaller.add(context);
+            String report = "";
+            if (seeded == null) {
+                installer.writeNodeFile(founder, node, /* join= */ null);
+            } else {
+                report = String.join("\n", seeded.commit(founder)) + "\n";
+            }
+            return report + "Wrote " + options.file() + " and the context " + options.context() + ". Keep a copy of "
+                    + node.sealingKeys() + ".\nStart the node with:\n  " + options.startCommand()
+                    + "\nWithin an hour, up to two more members can then join with:\n  "
+                    + ClusterCommand.joinCommand(founder.endpoint(), token) + "\n";
+        }
+    }
+
+    private String repeated(@Nullable BackupSeed restored) throws IOException {
+        if (restored != null && !restored.hasSeeded(options.data().resolve("store"))) {
+            throw new IOException(
+                    "this machine is already in a cluster; nothing was restored. To replace that cluster, stop"
+                            + " the node, and move " + options.file() + " and " + options.data() + " aside.");
+        }
+        SeededFounding.finish(options);
+        return "This machine is already in a cluster. Start it with:\n  " + options.startCommand()
+                + "\nTo add machines, run headgate cluster token create.\n";
+    }
+
+    /** Returns the data of the node whose file exists. */
+    private ClusterSeed converted() throws IOException {
+        Path file = options.file();
+        if (backup != null) {
+            throw new IOException(file + " exists; nothing was restored. Move it aside, or choose another --file.");
+        }
+        ClusterSeed seed = switch (NodeFile.read(file).orElse(null)) {
+            case NodeFile.Result.Invalid(var problems) ->
+                throw new ConfigRejectedException(
+                        problems.stream().map(ConfigProblem::toString).toList());
+            case NodeFile.Result.Valid(var node, var _) -> {
+                options.useDefaults(node.name(), node.site());
+                yield new SingleMemberSeed(file, options.data(), node);
+            }
+            case null -> {
+                var standalone = new StandaloneSeed(file, options.data(), options.name());
+                options.useDefaults(options.name(), standalone.site(options.site()));
+                yield standalone;
+            }
+        };
+        RunningNodes.requireNone(file, options.stopCommand());
+        return seed;
+    }
+
+    /** Creates the CA and the credentials of the member and its operator, and returns a token for further members. */
+    private JoinToken found(EnrolledMachine founder, MachineCredentials context, Path store)
+            throws IOException, GeneralSecurityException, InterruptedException {
+        MachineCredentials node = options.credentials();
         EnrolledMachine operator = options.machine(options.name() + "-admin", MachineRole.CLIENT, "", context);
         if (Files.notExists(node.sealingKeys())) {
             SealingKeys.append(node.sealingKeys());
         }
         node.installPlaceholder(founder);
-        JoinToken token;
-        try (StoreMember member = start(founder, node)) {
+        try (StoreMember member = start(founder, node, store)) {
+            // The member has elected itself, and then has a format with users and roles.
+            long _ = StagedStore.await(member.member().readIndex());
+            StagedStore.await(member.member().requireEventFormat());
             ClusterAuthority authority =
                     Objects.requireNonNull(member.enrolment()).authority();
             node.install(authority.found(founder, lifetime));
             context.install(authority.enrol(operator));
-            token = authority.createToken(
+            return authority.createToken(
                     new EnrolmentCall.CreateToken(
                             MachineRole.MEMBER, ClusterCommand.TOKEN_TTL.toSeconds(), /* uses= */ 2),
                     operator.name());
         }
-        contextInstaller.add(context);
-        nodeInstaller.writeNodeFile(founder, node, /* join= */ null);
-        return "Wrote " + options.file() + " and the context " + options.context() + ". Keep a copy of "
-                + node.sealingKeys() + ".\nStart the node with:\n  " + options.startCommand()
-                + "\nWithin an hour, up to two more members can then join with:\n  "
-                + ClusterCommand.joinCommand(founder.endpoint(), token) + "\n";
     }
 
-    /** Starts the member for as long as this command needs it, which also checks its ports. */
-    private StoreMember start(EnrolledMachine founder, MachineCredentials node)
-            throws IOException, InterruptedException {
+    /** Starts the member for as long as this command needs it. */
+    private StoreMember start(EnrolledMachine founder, MachineCredentials node, Path store) throws IOException {
         var files = new TlsFiles(node.authorities(), node.certificate(), node.key());
         URI client = URI.create("https://" + founder.endpoint());
         URI peer = URI.create(founder.peerUrl());
-        for (int port : options.listeningPorts(MachineRole.MEMBER)) {
-            // Before the data directory records an address that cannot be used.
-            JoinProcedure.listen(founder.address(), port).close();
-        }
-        StoreMember member = new MemberSettings(
+        return new MemberSettings(
                         new MemberSelector(founder.name(), Map.of(founder.name(), peer), /* token= */ null),
                         client,
                         client,
@@ -132,17 +221,6 @@ final class ClusterInitCommand implements Callable<Integer> {
                                 /* quotaBytes= */ 0, new HistoryRetention.All(), MemberValues.DEFAULT_CACHE_BYTES),
                         EtcdServerSettings.PROGRESS_INTERVAL,
                         EtcdRequestLimits.DEFAULT)
-                .start(options.data().resolve("store"), reason -> CommandError.say(spec, reason));
-        long deadlineNanos = System.nanoTime() + START_TIMEOUT.toNanos();
-        // After the timeout, the first write reports the reason.
-        while (!isReady(member.member().status()) && deadlineNanos - System.nanoTime() > 0) {
-            Thread.sleep(50);
-        }
-        return member;
-    }
-
-    private static boolean isReady(MemberStatus status) {
-        return status.leader() != 0
-                && status.format().agreed() == status.format().newest();
+                .start(store, reason -> CommandError.say(spec, reason));
     }
 }

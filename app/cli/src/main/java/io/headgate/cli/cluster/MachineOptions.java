@@ -1,5 +1,6 @@
 package io.headgate.cli.cluster;
 
+import io.headgate.base.AddressText;
 import io.headgate.base.HostName;
 import io.headgate.component.config.SecretFile;
 import io.headgate.member.enrolment.EnrolledMachine;
@@ -7,6 +8,7 @@ import io.headgate.member.enrolment.MachineCredentials;
 import io.headgate.member.enrolment.MachineRole;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -75,6 +77,21 @@ final class MachineOptions {
         return name == null ? HostName.local() : name;
     }
 
+    @Nullable
+    String site() {
+        return site;
+    }
+
+    /** Takes the name and the site of a node that is converted, unless the options give them. */
+    void useDefaults(String nodeName, @Nullable String nodeSite) {
+        name = name == null ? nodeName : name;
+        site = site == null ? nodeSite : site;
+    }
+
+    MachineCredentials credentials() {
+        return new MachineCredentials(data().resolve("cluster"));
+    }
+
     String context() {
         return context;
     }
@@ -82,6 +99,25 @@ final class MachineOptions {
     /** Returns the machine, after generating its key if necessary. */
     EnrolledMachine machine(String machineName, MachineRole role, String address, MachineCredentials credentials)
             throws IOException {
+        requireValid(address);
+        return new EnrolledMachine(
+                machineName,
+                role,
+                site,
+                address,
+                role.votes() ? ports.get(0) : 0,
+                role.votes() ? ports.get(1) : 0,
+                credentials.ensureKey());
+    }
+
+    /** Returns the peer URL of a member at an address, which needs no key. */
+    URI peerUrl(String address) {
+        requireValid(address);
+        return URI.create(
+                "https://" + AddressText.withPort(AddressText.of(InetAddress.ofLiteral(address)), ports.get(1)));
+    }
+
+    private void requireValid(String address) {
         if (ports.size() != 3
                 || Set.copyOf(ports).size() != 3
                 || ports.stream().anyMatch(port -> port < 1 || port > 65_535)) {
@@ -91,14 +127,6 @@ final class MachineOptions {
             throw new IllegalArgumentException(
                     "--address: " + address + " (expected: an address that the others can reach)");
         }
-        return new EnrolledMachine(
-                machineName,
-                role,
-                site,
-                address,
-                role.votes() ? ports.get(0) : 0,
-                role.votes() ? ports.get(1) : 0,
-                credentials.ensureKey());
     }
 
     /** Returns the ports on which a node of this role listens for the others. */
@@ -116,8 +144,15 @@ final class MachineOptions {
     }
 
     String startCommand() {
-        return file().equals(PACKAGE_FILE) && data().equals(PACKAGE_DATA)
-                ? "systemctl restart headgate"
-                : "headgate run " + file() + " --data " + data();
+        return isService() ? "systemctl restart headgate" : "headgate run " + file() + " --data " + data();
+    }
+
+    /** Returns the command that stops the node, in which {@code PID} stands for its process. */
+    String stopCommand() {
+        return isService() ? "systemctl stop headgate" : "kill PID";
+    }
+
+    private boolean isService() {
+        return file().equals(PACKAGE_FILE) && data().equals(PACKAGE_DATA);
     }
 }

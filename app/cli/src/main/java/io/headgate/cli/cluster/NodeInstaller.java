@@ -2,7 +2,8 @@ package io.headgate.cli.cluster;
 
 import io.headgate.base.AddressText;
 import io.headgate.base.DurableFiles;
-import io.headgate.base.Json;
+import io.headgate.cli.cluster.seed.FileTrees;
+import io.headgate.cli.cluster.seed.NodeFileEntries;
 import io.headgate.component.config.NodeFile;
 import io.headgate.member.enrolment.EnrolledMachine;
 import io.headgate.member.enrolment.MachineCredentials;
@@ -11,11 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileOwnerAttributeView;
 import java.nio.file.attribute.UserPrincipal;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the node file of a machine that {@code cluster init} or {@code join} has enrolled. */
@@ -28,16 +25,20 @@ final class NodeInstaller {
 
     /** Returns the credentials of the node, or throws if the file or the data directory belongs to something else. */
     MachineCredentials credentials() throws IOException {
-        var credentials = new MachineCredentials(options.data().resolve("cluster"));
-        if (Files.exists(options.file()) && !options.isExampleFile() && !hasNodeFile(credentials)) {
-            throw new IOException(
-                    options.file() + " exists, and is not this node's. An existing configuration, a store that"
-                            + " was set up by hand, or etcd cannot be converted. Choose another --file.");
+        MachineCredentials credentials = options.credentials();
+        if (hasOtherFile()) {
+            throw new IOException(options.file() + " exists, and is not this node's. A node with its own configuration"
+                    + " or store, or one that uses etcd, cannot join. Choose another --file.");
         }
         if (Files.exists(options.data().resolve("store")) && !credentials.isInstalled()) {
             throw new IOException(options.data() + " contains a store that was set up by hand. Choose another --data.");
         }
         return credentials;
+    }
+
+    /** Returns whether there is a file that neither these commands nor the Debian package wrote. */
+    boolean hasOtherFile() throws IOException {
+        return Files.exists(options.file()) && !options.isExampleFile() && !hasNodeFile(options.credentials());
     }
 
     /** Returns whether the node file has been written, which is the last step of both commands. */
@@ -58,53 +59,49 @@ final class NodeInstaller {
             return;
         }
         giveToOwnerOfData(options.data().resolve("store"));
-        List<String> lines = new ArrayList<>(List.of("node:", entry("name", machine.name())));
+        DurableFiles.replaceTarget(
+                options.file(), entries(machine, credentials, join).text());
+    }
+
+    /** Returns the entries that every machine of a role has, after creating the directory of {@code node.files}. */
+    NodeFileEntries entries(EnrolledMachine machine, MachineCredentials credentials, @Nullable String join)
+            throws IOException {
+        var entries = new NodeFileEntries();
+        entries.put("node", "name", machine.name());
         if (machine.site() != null) {
-            lines.add(entry("site", machine.site()));
+            entries.put("node", "site", machine.site());
         }
         Path shared = options.file().resolveSibling("shared");
         Files.createDirectories(shared);
-        lines.add(entry("files", shared));
+        entries.put("node", "files", shared);
         if (machine.role().serves()) {
-            lines.add(entry("gossip", AddressText.withPort(machine.address(), options.gossipPort())));
-            lines.add(entry("sealing-keys", credentials.sealingKeys()));
+            entries.put("node", "gossip", AddressText.withPort(machine.address(), options.gossipPort()));
+            entries.put("node", "sealing-keys", credentials.sealingKeys());
         }
+        String section = machine.role().votes() ? "member" : "store";
         if (machine.role().votes()) {
-            lines.addAll(List.of(
-                    "member:", entry("client", "https://" + machine.endpoint()), entry("peer", machine.peerUrl())));
+            entries.put(section, "client", "https://" + machine.endpoint());
+            entries.put(section, "peer", machine.peerUrl());
             if (join != null) {
-                lines.add(entry("join", "https://" + join));
+                entries.put(section, "join", "https://" + join);
             }
-            lines.add(entry("auto-compaction-retention", "1h"));
-        } else {
-            lines.add("store:");
+            entries.put(section, "auto-compaction-retention", "1h");
         }
-        lines.addAll(List.of(
-                entry("ca", credentials.authorities()),
-                entry("cert", credentials.certificate()),
-                entry("key", credentials.key())));
+        entries.put(section, "ca", credentials.authorities());
+        entries.put(section, "cert", credentials.certificate());
+        entries.put(section, "key", credentials.key());
         if (machine.role() == MachineRole.MEMBER) {
-            lines.add("store: {}");
+            entries.addSection("store");
         }
-        DurableFiles.replaceTarget(options.file(), String.join("\n", lines) + "\n");
-    }
-
-    private static String entry(String key, Object value) {
-        return "  " + key + ": " + Json.quoted(value.toString());
+        return entries;
     }
 
     /** Root runs these commands for a service that has its own user. */
-    private void giveToOwnerOfData(Path directory) throws IOException {
+    void giveToOwnerOfData(Path directory) throws IOException {
         UserPrincipal owner = Files.getOwner(options.data());
         if (Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)
                 && !Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS).equals(owner)) {
-            try (Stream<Path> paths = Files.walk(directory)) {
-                // The directory is last, so that its new owner cannot plant links meanwhile.
-                for (Path path : paths.toList().reversed()) {
-                    Files.getFileAttributeView(path, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
-                            .setOwner(owner);
-                }
-            }
+            FileTrees.giveTo(owner, directory);
         }
     }
 }

@@ -327,7 +327,7 @@ public record NodeFile(
 
         private @Nullable Path shared(YamlValue value) {
             Path directory = directory(value);
-            if (directory != null && !Files.isDirectory(directory)) {
+            if (directory != null && !Files.exists(directory)) {
                 value.warning(Kind.FILE, "directory " + directory + " does not exist");
             } else if (directory != null
                     && Path.of(root.at().file()).toAbsolutePath().normalize().startsWith(directory)) {

@@ -19,6 +19,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -90,6 +91,11 @@ public final class SecretFile implements PersistenceSecretSource {
             known = read().forCookies();
         }
         return current;
+    }
+
+    /** Returns the secrets, without generating one. */
+    public Optional<FleetSecrets> find() throws IOException {
+        return Files.exists(folder.resolve(NAME)) ? Optional.of(read()) : Optional.empty();
     }
 
     private List<CookieSecret> known() {

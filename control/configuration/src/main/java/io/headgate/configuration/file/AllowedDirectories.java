@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * the right to change the configuration would include reading, or appending to, any file that a node's process can
  * access.
  *
- * @param folders absolute
+ * @param folders absolute; an entry that is not a directory allows only itself
  * @param own the node's own file, as a {@link SourcePosition} calls it: what that names is its owner's business
  */
 public record AllowedDirectories(List<Path> folders, String own) {
@@ -39,7 +39,7 @@ public record AllowedDirectories(List<Path> folders, String own) {
             Path real = real(path);
             for (Path folder : folders) {
                 Path bound = real(folder);
-                if (real.startsWith(bound) && (orItself || !real.equals(bound))) {
+                if (real.startsWith(bound) && (orItself || !real.equals(bound) || !Files.isDirectory(bound))) {
                     return true;
                 }
             }

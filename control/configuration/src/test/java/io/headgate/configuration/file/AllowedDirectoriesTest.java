@@ -7,6 +7,7 @@ import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.read.ConfigCache;
 import io.headgate.configuration.read.ReferencedFiles;
 import io.headgate.configuration.yaml.ProblemCollector;
+import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.configuration.yaml.YamlNode.Member;
 import io.headgate.configuration.yaml.YamlReader;
@@ -176,5 +177,18 @@ class AllowedDirectoriesTest {
         var all = new LinkedHashMap<>(shared.members());
         all.put("access-log", Objects.requireNonNull(own));
         assertThat(read(new Mapping(shared.at(), all))).isInstanceOf(ConfigResult.Valid.class);
+    }
+
+    @Test
+    void aListedFileAllowsOnlyItself(@TempDir Path etc) throws IOException {
+        Path file = Files.createFile(etc.resolve("shop.pem"));
+        Path shared = Files.createDirectory(etc.resolve("shared"));
+        var allowed = new AllowedDirectories(List.of(file, shared), "node.yaml");
+        var at = SourcePosition.wholeFile("revision 1");
+
+        assertThat(allowed.hold(file, at)).isTrue();
+        assertThat(allowed.hold(etc.resolve("shop.pem.key"), at)).isFalse();
+        assertThat(allowed.hold(etc, at)).isFalse();
+        assertThat(allowed.hold(shared, at)).isFalse();
     }
 }

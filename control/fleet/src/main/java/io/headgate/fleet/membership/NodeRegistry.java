@@ -242,6 +242,12 @@ public final class NodeRegistry implements AutoCloseable {
         });
     }
 
+    /** Removes all nodes and their reports, from a restored store whose nodes will not return. */
+    public static void clear(Store store) {
+        store.delete(NodeReport.KEYS);
+        store.delete(KEYS);
+    }
+
     private static ConfigRejectedException unknown(Store store, String node) {
         List<String> names =
                 store.range(KEYS, 0).stream().map(found -> name(found.key())).toList();

@@ -58,6 +58,11 @@ public record BackupRecord(
                 .toList();
     }
 
+    /** Deletes all records, from a restored store whose members will not return. */
+    public static void clear(Store store) {
+        store.delete(KeyRange.prefix(Bytes.of(ROOT)));
+    }
+
     /** Returns whether there is no verified backup, or none from the last two intervals. */
     public boolean isOverdue(Instant now) {
         return lastVerified == null

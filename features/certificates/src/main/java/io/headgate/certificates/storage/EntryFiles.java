@@ -61,7 +61,11 @@ final class EntryFiles {
             String key,
             String checksum,
             String json,
-            @Nullable String secret) {}
+            @Nullable String secret) {
+        Entry entry() {
+            return new Entry(json, secret == null ? null : new Secret(secret));
+        }
+    }
 
     EntryFiles(Path directory, EventLog events) {
         this.directory = directory;
@@ -91,12 +95,27 @@ final class EntryFiles {
         return entries;
     }
 
+    /** Reads all entries without changing the directory, and fails at a file that cannot be used. */
+    SortedMap<String, Entry> readStrictly() throws IOException {
+        SortedMap<String, Entry> entries = new TreeMap<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
+            for (Path file : files) {
+                Content content = StoredJson.parse(Files.readAllBytes(file), Content.class);
+                if (content == null || !isIntact(content, file)) {
+                    throw new IOException(file + " is damaged, or a newer release wrote it. Restore it, or move it away"
+                            + " to have its content obtained again.");
+                }
+                entries.put(content.key(), content.entry());
+            }
+        }
+        return entries;
+    }
+
     private void read(Path file, Map<String, Entry> into) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         Content content = StoredJson.parse(bytes, Content.class);
         if (content != null && isIntact(content, file)) {
-            Secret secret = content.secret() == null ? null : new Secret(content.secret());
-            into.put(content.key(), new Entry(content.json(), secret));
+            into.put(content.key(), content.entry());
             problems.remove(file);
             return;
         }

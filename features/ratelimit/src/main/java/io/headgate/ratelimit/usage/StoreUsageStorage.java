@@ -242,7 +242,7 @@ final class StoreUsageStorage implements UsageStorage {
         return found.isEmpty() ? null : found.get().value().toArray();
     }
 
-    private static Bytes key(String name) {
+    static Bytes key(String name) {
         return Bytes.of(ROOT + name);
     }
 }

@@ -1,0 +1,83 @@
+package io.headgate.certificates.storage;
+
+import io.headgate.base.Json;
+import io.headgate.fleet.secrets.SealingKeys;
+import io.headgate.store.Bytes;
+import io.headgate.store.IsolationLevel;
+import io.headgate.store.KeyRange;
+import io.headgate.store.KeyValue;
+import io.headgate.store.Store;
+import io.headgate.telemetry.EventLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+
+/** Reads and writes the certificates of a store that no node uses yet. */
+public final class CertificateTransfer {
+    private static final int PAGE_ENTRIES = 500;
+
+    private CertificateTransfer() {}
+
+    /**
+     * Seals the entries of a standalone node's directory into a store that has none, as one commit.
+     *
+     * @return the number of entries
+     * @throws IOException if a file cannot be used, because it may hold the only copy of a key
+     */
+    public static int copy(Path directory, Store store, SealingKeys keys) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return 0;
+        }
+        Map<String, CertificateStorage.Entry> entries =
+                new EntryFiles(directory, new EventLog(InstantSource.system())).readStrictly();
+        String session = UUID.randomUUID().toString();
+        long commit = System.currentTimeMillis();
+        for (List<String> batch : StorageSession.batches(entries.keySet())) {
+            boolean _ = store.run(IsolationLevel.STRICT, transaction -> {
+                for (String key : batch) {
+                    SealedEntry sealed = SealedEntry.of(
+                            key,
+                            Objects.requireNonNull(entries.get(key)),
+                            keys,
+                            keys.ids().getLast());
+                    transaction.put(
+                            CertificateStoreLayout.entry(key), Bytes.of(Json.line(sealed.writtenBy(session, commit))));
+                }
+                transaction.put(CertificateStoreLayout.session(session), Bytes.of(Json.line(commit)));
+                transaction.put(
+                        CertificateStoreLayout.HEAD,
+                        Bytes.of(Json.line(new CertificateStoreLayout.Head(commit, /* previous= */ 0))));
+                return true;
+            });
+        }
+        return entries.size();
+    }
+
+    /** Returns the ids of the sealing keys of those entries that {@code keys} cannot open. */
+    public static Set<String> missingKeys(Store store, SealingKeys keys) {
+        Set<String> missing = new TreeSet<>();
+        KeyRange range = CertificateStoreLayout.ENTRIES;
+        for (List<KeyValue> page = store.range(range, PAGE_ENTRIES);
+                !page.isEmpty();
+                page = store.range(range, PAGE_ENTRIES)) {
+            for (KeyValue found : page) {
+                SealedEntry entry = CertificateStoreLayout.parse(found, SealedEntry.class);
+                // An entry that is damaged is ignored by the nodes, and must not prevent a recovery.
+                if (entry != null
+                        && entry.secret() != null
+                        && !keys.ids().contains(entry.secret().keyId())) {
+                    missing.add(entry.secret().keyId());
+                }
+            }
+            range = new KeyRange(Bytes.of(page.getLast().key().text() + '\0'), range.to());
+        }
+        return missing;
+    }
+}
