@@ -82,6 +82,14 @@ groups:
           summary: "{{ $labels.file }} on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           do: "Replace the certificate file. Headgate reloads it automatically."
 
+      - alert: HeadgateMachineCertificateNotRenewed
+        expr: headgate_certificate_renewal_failing == 1
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} cannot renew the certificate with which it uses the store"
+          do: "Check that it reaches a member's client port, and that headgate cluster list has it."
+
       # Managed certificates may live for only days, so these rules depend on each certificate's lifetime.
       - alert: HeadgateManagedCertificateOverdue
         expr: max by (job, name) (headgate_managed_certificate_overdue) == 1

@@ -2,6 +2,7 @@ package io.headgate.admin;
 
 import static io.headgate.telemetry.ColumnOutput.gauge;
 import static io.headgate.telemetry.StatusColumn.optionalText;
+import static io.headgate.telemetry.StatusColumn.part;
 import static io.headgate.telemetry.StatusColumn.text;
 import static io.headgate.telemetry.StatusColumn.time;
 
@@ -23,6 +24,7 @@ import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -42,13 +44,15 @@ import org.jspecify.annotations.Nullable;
  * @param due the time from which renewal is overdue
  * @param end for a chain, the earliest expiry in it
  * @param chain null for a CA or a CRL
+ * @param machine null unless it is the certificate of an enrolled machine
  */
 public record CertificateExpiry(
         String file,
         String use,
         Instant due,
         Instant end,
-        @Nullable CertificateChain chain) {
+        @Nullable CertificateChain chain,
+        @Nullable MachineCertificate machine) {
     public static final Relation<CertificateExpiry> RELATION = Relation.<CertificateExpiry>of("certificate")
             .labelled("file", CertificateExpiry::file)
             .with(
@@ -71,17 +75,22 @@ public record CertificateExpiry(
                     optionalText(
                             "problem",
                             "Expired, missing or unrelated certificates in the chain, and what to do.",
-                            row -> row.problem(Instant.now())));
+                            row -> row.problem(Instant.now())),
+                    part(
+                            "machine",
+                            "Enrolment; null unless the certificate is from headgate cluster.",
+                            MachineCertificate.RELATION,
+                            CertificateExpiry::machine));
 
     private static final BinaryOperator<CertificateValidity> LATER =
             BinaryOperator.maxBy(Comparator.comparing(CertificateValidity::until));
 
     public CertificateExpiry(String file, String use, Instant due, Instant end) {
-        this(file, use, due, end, /* chain= */ null);
+        this(file, use, due, end, /* chain= */ null, /* machine= */ null);
     }
 
     private static CertificateExpiry of(String file, String use, CertificateChain chain) {
-        return new CertificateExpiry(file, use, chain.due(), chain.end(), chain);
+        return new CertificateExpiry(file, use, chain.due(), chain.end(), chain, /* machine= */ null);
     }
 
     private static CertificateExpiry of(Path file, String use, X509Certificate certificate) {
@@ -140,7 +149,8 @@ public record CertificateExpiry(
                                 "listener " + listener,
                                 first.due(),
                                 first.end(),
-                                unsound.orElse(first))));
+                                unsound.orElse(first),
+                                /* machine= */ null)));
             }
         }
         return ends;
@@ -240,6 +250,13 @@ public record CertificateExpiry(
         return byFile.values().stream()
                 .sorted(Comparator.comparing(CertificateExpiry::end))
                 .toList();
+    }
+
+    /** Returns this as the certificate of an enrolled machine, which is renewed earlier than others. */
+    public CertificateExpiry ofMachine(String role, Path contactFile) {
+        Instant early =
+                chain == null ? due : Collections.min(List.of(due, chain.leaf().halfway()));
+        return new CertificateExpiry(file, use, early, end, chain, new MachineCertificate(role, early, contactFile));
     }
 
     /** Returns what is wrong with the chain at that time, or null. */

@@ -10,12 +10,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the expiry times of a process's certificates and logs warning events before they expire. Thread-safe; it reads
@@ -23,6 +25,8 @@ import java.util.stream.Stream;
  */
 public final class CertificateMonitor implements AutoCloseable {
     private static final Duration PERIOD = Duration.ofHours(1);
+
+    private static final Duration MAX_MACHINE_PERIOD = Duration.ofMinutes(1);
 
     private final EventLog events;
     private final InstantSource clock;
@@ -36,6 +40,9 @@ public final class CertificateMonitor implements AutoCloseable {
 
     /** What that gave last. Written by this thread. */
     private volatile List<CertificateExpiry> read = List.of();
+
+    /** Written by this thread. */
+    private volatile @Nullable CertificateExpiry mostUrgent;
 
     /** The problems of chains that have had their event. Confined to this thread. */
     private Set<String> reportedProblems = Set.of();
@@ -71,21 +78,43 @@ public final class CertificateMonitor implements AutoCloseable {
         return CertificateExpiry.distinct(all);
     }
 
-    /** A CRL may be valid for less than the period. */
+    /** Returns the overdue file that expires first, or else the next that is due. Omits an enrolled machine's. */
+    public @Nullable CertificateExpiry mostUrgent() {
+        return mostUrgent;
+    }
+
+    /** A CRL may be valid for less than the period, and a machine's certificate is replaced without notice. */
     private Duration untilNextLook() {
         Instant now = clock.instant();
         Instant next = ends().stream()
-                .flatMap(each -> Stream.of(each.due(), each.end()))
+                .flatMap(each -> each.machine() == null
+                        ? Stream.of(each.due(), each.end())
+                        : Stream.of(now.plus(machinePeriod(each))))
                 .filter(time -> time.isAfter(now) && time.isBefore(now.plus(PERIOD)))
                 .min(Comparator.naturalOrder())
                 .orElse(now.plus(PERIOD));
         return Duration.between(now, next).plusSeconds(1);
     }
 
+    /** Returns a period in which a timely renewal is noticed before the former certificate is due. */
+    private static Duration machinePeriod(CertificateExpiry machine) {
+        return Collections.min(List.of(
+                MAX_MACHINE_PERIOD,
+                Duration.between(machine.due(), machine.end())
+                        .abs()
+                        .dividedBy(30)
+                        .plusMillis(1)));
+    }
+
     private void look(CertificateReminders reminders) {
         read = files.get();
         Instant now = clock.instant();
         List<CertificateExpiry> ends = ends();
+        mostUrgent = ends.stream()
+                .filter(end -> end.machine() == null)
+                .min(Comparator.comparing((CertificateExpiry end) -> !end.isDue(now))
+                        .thenComparing(end -> end.isDue(now) ? end.end() : end.due()))
+                .orElse(null);
         reminders.step(ends, now).forEach(end -> tell(end, end.words(now)));
         Set<String> current = new HashSet<>();
         for (CertificateExpiry end : ends) {

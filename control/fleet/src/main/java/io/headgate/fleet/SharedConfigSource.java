@@ -285,6 +285,15 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
         }
     }
 
+    /** Reports this node's release, and the certificate file that needs attention first; null if it has none. */
+    public void reportInstallation(String version, NodeReport.@Nullable CertificateFile first) {
+        NodeReport before = follower.report();
+        if (!version.equals(before.version()) || !Objects.equals(before.certificate(), first)) {
+            follower.report(
+                    before.toBuilder().version(version).certificate(first).build());
+        }
+    }
+
     /** Returns the state of each sealing key as far as the active revision's carried secrets are concerned. */
     public List<SealingKeyStatus> carriedSecretKeys() {
         Map<String, Long> secretsByKey = reader.secretsByKey();

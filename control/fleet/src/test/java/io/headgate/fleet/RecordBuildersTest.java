@@ -18,6 +18,7 @@ import io.headgate.fleet.secrets.FleetSecrets;
 import io.headgate.proxy.route.SocketFile;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -192,6 +193,8 @@ final class RecordBuildersTest {
                 .sealingKeys(List.of("key"))
                 .featureLevel(103)
                 .sealingPublicKeys(List.of(new SealingRecipient("key", "public")))
+                .version("1.2.3")
+                .certificate(new NodeReport.CertificateFile("a.pem", Instant.EPOCH, Instant.EPOCH.plusSeconds(1)))
                 .traffic(new NodeTraffic(ServingState.SERVING, List.of(), List.of(), List.of(), 5, new TreeMap<>()))
                 .build();
     }

@@ -3,9 +3,12 @@ package io.headgate.member;
 import io.headgate.admin.CertificateExpiry;
 import io.headgate.etcd.EtcdClientTls;
 import io.headgate.etcd.EtcdServerTls;
+import io.headgate.member.enrolment.MachineCredentials;
+import io.headgate.member.enrolment.MachineRole;
 import io.headgate.pki.CertificateChain;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.pki.FileReloader;
+import io.headgate.pki.PemFile;
 import io.headgate.pki.TrustedCas;
 import io.headgate.replica.PeerTls;
 import io.netty.handler.ssl.ClientAuth;
@@ -34,7 +37,23 @@ public record TlsFiles(
 
     /** Reads the expiry of the certificate and the CA in {@code files}; empty if that is null. */
     public static List<CertificateExpiry> expiries(@Nullable TlsFiles files, String use) {
-        return files == null ? List.of() : CertificateExpiry.read(files.certificate, files.key, files.authority, use);
+        if (files == null) {
+            return List.of();
+        }
+        MachineCredentials credentials = MachineCredentials.of(files.certificate);
+        return CertificateExpiry.read(files.certificate, files.key, files.authority, use).stream()
+                .map(each -> credentials == null || each.chain() == null ? each : enrolled(each, credentials))
+                .toList();
+    }
+
+    private static CertificateExpiry enrolled(CertificateExpiry expiry, MachineCredentials credentials) {
+        try {
+            MachineRole role = MachineRole.of(
+                    PemFile.read(credentials.certificate()).certificates().getFirst());
+            return role == null ? expiry : expiry.ofMachine(role.toString(), credentials.membersFile());
+        } catch (IOException _) {
+            return expiry; // The code that uses the file reports that.
+        }
     }
 
     /** Whether both sides can know each other. */

@@ -35,6 +35,11 @@ public record CertificateValidity(Instant from, Instant until) {
         return until.minus(part.compareTo(AHEAD) < 0 ? part : AHEAD);
     }
 
+    /** Returns the middle of the period, from which the renewal of an enrolled machine's certificate is overdue. */
+    public Instant halfway() {
+        return from.plusSeconds(Duration.between(from, until).toSeconds() / 2);
+    }
+
     /**
      * Returns a warning for this moment, such as {@code expires in 12 days, at ...}, or null.
      */

@@ -64,7 +64,7 @@ final class HealthAndVersionEndpoint implements HttpEndpoint {
         page.thenAcceptAsync(
                 answer -> {
                     limit.cancel(/* mayInterruptIfRunning= */ false);
-                    exchange.answer(answer.status, Unpooled.copiedBuffer(answer.text, StandardCharsets.UTF_8));
+                    exchange.answerWithDate(answer.status, Unpooled.copiedBuffer(answer.text, StandardCharsets.UTF_8));
                 },
                 exchange.loop());
     }

@@ -16,9 +16,11 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.util.concurrent.EventExecutor;
 import java.nio.channels.ClosedChannelException;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.Date;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -162,6 +164,11 @@ public abstract class GrpcPortExchange {
     /** Answers with JSON, which it takes over. */
     public final void answer(HttpResponseStatus status, ByteBuf json) {
         answer(status, json, new DefaultHttpHeaders());
+    }
+
+    /** Responds with JSON and a {@code Date} header, from which a client can read this machine's clock. */
+    public final void answerWithDate(HttpResponseStatus status, ByteBuf json) {
+        answer(status, json, new DefaultHttpHeaders().set(HttpHeaderNames.DATE, Date.from(Instant.now())));
     }
 
     /** Responds with a body of another type than JSON, and takes ownership of it. */

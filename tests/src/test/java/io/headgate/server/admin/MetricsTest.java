@@ -236,6 +236,9 @@ final class MetricsTest {
             if (metric.name().startsWith("headgate_kernel_")) {
                 continue; // takes root: see KernelListenersTest
             }
+            if (metric.name().equals("headgate_certificate_renewal_failing")) {
+                continue; // needs an enrolled machine: see ClusterCheckTest
+            }
             expectedHelp.put(metric.name(), metric.help());
             // The old text format has no info: it is a gauge that is always 1.
             String type = metric.type() == MetricDescriptor.Type.INFO

@@ -1,6 +1,7 @@
 package io.headgate.cli.cluster;
 
 import io.headgate.cli.CommandError;
+import io.headgate.cli.cluster.check.ClusterCheckCommand;
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.member.enrolment.EnrolmentRejected;
 import io.headgate.member.enrolment.JoinToken;
@@ -19,10 +20,11 @@ import picocli.CommandLine.Spec;
 /** {@code headgate cluster}: creates a cluster, and adds and removes its machines. */
 @Command(
         name = "cluster",
-        description = "Create a cluster with mutual TLS, add and remove its machines, and rotate its CA.",
+        description = "Create a cluster with mutual TLS, add and remove its machines, check it, and rotate its CA.",
         subcommands = {
             ClusterInitCommand.class,
             ClusterJoinCommand.class,
+            ClusterCheckCommand.class,
             ClusterAdminCommands.ListMachines.class,
             ClusterAdminCommands.Tokens.class,
             ClusterAdminCommands.RemoveMachine.class,
@@ -38,7 +40,8 @@ public final class ClusterCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         throw new ParameterException(
-                spec.commandLine(), "missing subcommand (expected: init, join, list, token, remove or rotate-ca)");
+                spec.commandLine(),
+                "missing subcommand (expected: init, join, check, list, token, remove or rotate-ca)");
     }
 
     /** The work of a subcommand, which returns its output. */

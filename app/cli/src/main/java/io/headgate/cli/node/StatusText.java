@@ -155,7 +155,11 @@ public final class StatusText {
         for (RowCells each : status.rows("certificates")) {
             var certificate =
                     new CertificateExpiry(each.text("file"), each.text("use"), each.time("due"), each.time("end"));
-            if (certificate.isDue(now)) {
+            RowCells machine = each.part("machine");
+            if (machine != null) {
+                line(text, enrolment(machine, certificate.end(), now));
+            }
+            if (machine == null && certificate.isDue(now)) {
                 line(text, "CERTIFICATE " + certificate.words(now));
             }
             if (each.has("problem")) {
@@ -167,6 +171,20 @@ public final class StatusText {
             line(text, "REJECTED at " + seconds(rejected, "time") + ":");
             rejected.texts("problems").forEach(problem -> line(text, "  " + problem));
         }
+    }
+
+    private static String enrolment(RowCells machine, Instant end, Instant now) {
+        String enrolled = "enrolled as " + machine.text("role");
+        if (now.isAfter(end)) {
+            return enrolled + ", but its CERTIFICATE EXPIRED at " + end + ": repeat its join with a new token";
+        }
+        String valid = enrolled + ", certificate valid until " + end;
+        if (!machine.flag("isRenewalFailing")) {
+            return valid + ", renewed automatically";
+        }
+        return valid + ", RENEWAL IS FAILING"
+                + (machine.has("checked") ? " since " + seconds(machine, "checked") : "")
+                + ": check that it reaches a member, and that it was not removed";
     }
 
     private static void kubernetes(StringBuilder text, RowCells kubernetes) {

@@ -217,7 +217,8 @@ final class FleetAttention {
 
     private void checkCertificates(Instant now) {
         Href page = Href.to("certificates");
-        for (RowGroup file : groups("certificates", row -> row.hasPassed("due", now), "file")) {
+        for (RowGroup file :
+                groups("certificates", row -> row.hasPassed("due", now) && !row.has("machine_role"), "file")) {
             boolean hasExpired = file.first().hasPassed("ends", now);
             items.add(new AttentionItem(
                     hasExpired ? StatusLevel.BAD : StatusLevel.WARNING,
@@ -225,6 +226,15 @@ final class FleetAttention {
                     "Used by " + file.text("use") + " on " + file.nodes(),
                     page,
                     RunbookSection.CERTIFICATE));
+        }
+        for (RowGroup node : groups("certificates", row -> row.flag("machine_is_renewal_failing"), "node")) {
+            boolean hasExpired = node.first().hasPassed("ends", now);
+            items.add(new AttentionItem(
+                    hasExpired ? StatusLevel.BAD : StatusLevel.WARNING,
+                    "The certificate of " + node.nodes() + (hasExpired ? " has expired" : " is not being renewed"),
+                    "The machine needs it to use the store",
+                    page,
+                    RunbookSection.MACHINE_CERTIFICATE));
         }
         Predicate<DataRow> isLate = row -> row.flag("is_overdue") || row.count("failures") > 0;
         for (RowGroup name : groups("managed_certificates", isLate, "name")) {

@@ -16,6 +16,7 @@ public enum RunbookSection {
     NODE_LOST("a-node-is-lost"),
     NODE_SILENT("a-node-does-not-respond-to-queries"),
     NODE_NOT_READY("a-node-is-not-ready"),
+    MACHINE_CERTIFICATE("the-certificate-of-a-machine-is-not-renewed"),
     NO_LEADER("the-store-has-no-leader"),
     MEMBER("a-store-member-is-down"),
     BACKUP("a-scheduled-backup-fails-or-is-overdue"),

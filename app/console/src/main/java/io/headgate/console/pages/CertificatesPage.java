@@ -70,13 +70,20 @@ final class CertificatesPage {
                 .keyedBy(file -> file.text("file") + file.text("ends"))
                 .column("File", file -> Cell.code(file.text("file")))
                 .column("State", file -> state(file.first(), request.now()))
-                .column("Used by", file -> Cell.of(file.text("use")).withNote("on " + file.nodes()))
+                .column("Used by", file -> Cell.of(user(file.first())).withNote("on " + file.nodes()))
                 .column("Expires", file -> request.time(file.first().time("ends")));
+    }
+
+    private static String user(DataRow file) {
+        return file.has("machine_role") ? "enrolled " + file.text("machine_role") : file.text("use");
     }
 
     private static Cell state(DataRow file, Instant now) {
         if (file.hasPassed("ends", now)) {
             return Cell.badge(StatusLevel.BAD, "expired");
+        }
+        if (file.flag("machine_is_renewal_failing")) {
+            return Cell.badge(StatusLevel.WARNING, "renewal failing");
         }
         return file.hasPassed("due", now)
                 ? Cell.badge(StatusLevel.WARNING, "renewal overdue")

@@ -23,6 +23,8 @@ import io.headgate.configuration.model.AdminConfig;
 import io.headgate.configuration.model.AdminRole;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.PoolConfig;
+import io.headgate.fleet.SharedConfigSource;
+import io.headgate.fleet.membership.NodeReport;
 import io.headgate.handover.HandoverClient;
 import io.headgate.member.MemberRow;
 import io.headgate.member.StoreMember;
@@ -69,6 +71,7 @@ public final class NodeAdmin implements NodeComponent, AdminEndpoint {
     private final Path file;
     private final Proxy proxy;
     private final @Nullable EmbeddedMember member;
+    private final @Nullable SharedConfigSource shared;
     private final Iterable<NodeComponent> components;
     private final int workers;
     private final TaskSupervisor tasks;
@@ -98,6 +101,7 @@ public final class NodeAdmin implements NodeComponent, AdminEndpoint {
         file = context.file();
         proxy = context.proxy();
         member = context.member();
+        shared = context.shared();
         workers = context.workers();
         tasks = context.tasks();
         log = context.events();
@@ -169,6 +173,16 @@ public final class NodeAdmin implements NodeComponent, AdminEndpoint {
                 certificates.serve(CertificateExpiry.of(next));
             }
         };
+    }
+
+    @Override
+    public void maintain() {
+        if (shared != null) {
+            CertificateExpiry first = certificates.mostUrgent();
+            shared.reportInstallation(
+                    BuildInfo.version(),
+                    first == null ? null : new NodeReport.CertificateFile(first.file(), first.due(), first.end()));
+        }
     }
 
     /** Returns the parts of a cluster that can have certificates. Listing the certificates reads CA files. */

@@ -56,6 +56,16 @@ tests:
           - { labels: '{alertname="HeadgateCertificateEnds",file="web.pem"}', value: 1 }
           - { labels: '{alertname="HeadgateCertificateEndsNow",file="web.pem"}', value: 1 }
 
+  - name: a machine that cannot renew its certificate fires, and a short outage of the members does not
+    interval: 1m
+    input_series:
+      - { series: 'headgate_certificate_renewal_failing{instance="isolated"}', values: 0 1x20 }
+      - { series: 'headgate_certificate_renewal_failing{instance="brief"}', values: 0x10 1x10 }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{ labels: '{alertname="HeadgateMachineCertificateNotRenewed",instance="isolated"}', value: 1 }]
+
   - name: a managed certificate rings by its own lifetime, and not while its first order is in flight
     interval: 1m
     input_series:

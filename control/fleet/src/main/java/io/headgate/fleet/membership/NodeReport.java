@@ -43,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  * @param featureLevel its {@link ConfigRepository#FEATURE_LEVEL}; null for 0
  * @param traffic null if its release does not report that
  * @param sealingPublicKeys the public keys for carried secrets, oldest first; null like {@code sealingKeys}
+ * @param version its release; null if it does not report that
+ * @param certificate the one that needs attention first; null if it has none, or reports no {@code version}
  */
 public record NodeReport(
         String node,
@@ -63,7 +65,9 @@ public record NodeReport(
         @Nullable List<String> sealingKeys,
         @Nullable Integer featureLevel,
         @Nullable NodeTraffic traffic,
-        @Nullable List<SealingRecipient> sealingPublicKeys)
+        @Nullable List<SealingRecipient> sealingPublicKeys,
+        @Nullable String version,
+        @Nullable CertificateFile certificate)
         implements FleetSecrets.Holder {
     /** The newest format of SQL tables that this release reads. */
     public static final int SQL_FORMAT = 3;
@@ -94,6 +98,9 @@ public record NodeReport(
         }
     }
 
+    /** A certificate, CA or CRL that is replaced by hand. From {@code due}, that is overdue. */
+    public record CertificateFile(String file, Instant due, Instant end) {}
+
     public NodeReport {
         Objects.requireNonNull(node);
         problems = List.copyOf(problems.subList(0, Math.min(problems.size(), MAX_PROBLEMS)));
@@ -123,7 +130,9 @@ public record NodeReport(
                 .sealingKeys(sealingKeys)
                 .featureLevel(featureLevel)
                 .traffic(traffic)
-                .sealingPublicKeys(sealingPublicKeys);
+                .sealingPublicKeys(sealingPublicKeys)
+                .version(version)
+                .certificate(certificate);
     }
 
     /** Returns the report of a node that serves nothing yet. */
@@ -284,6 +293,8 @@ public record NodeReport(
         private @Nullable Integer featureLevel = ConfigRepository.FEATURE_LEVEL;
         private @Nullable NodeTraffic traffic;
         private @Nullable List<SealingRecipient> sealingPublicKeys;
+        private @Nullable String version;
+        private @Nullable CertificateFile certificate;
 
         private Builder(String node, String identity) {
             this.node = node;
@@ -375,6 +386,16 @@ public record NodeReport(
             return this;
         }
 
+        public Builder version(@Nullable String version) {
+            this.version = version;
+            return this;
+        }
+
+        public Builder certificate(@Nullable CertificateFile certificate) {
+            this.certificate = certificate;
+            return this;
+        }
+
         public NodeReport build() {
             return new NodeReport(
                     node,
@@ -395,7 +416,9 @@ public record NodeReport(
                     sealingKeys,
                     featureLevel,
                     traffic,
-                    sealingPublicKeys);
+                    sealingPublicKeys,
+                    version,
+                    certificate);
         }
     }
 }

@@ -155,6 +155,11 @@ public final class NodeRow {
                         + " (expected: one of " + ProblemCollector.listed(sites) + ")";
     }
 
+    /** Describes the clock skew that a node's report reveals; empty if it reveals none. */
+    public static String clockSkew(NodeReport node, ConfigRevision newest, Instant now) {
+        return clock(RowCells.of(PRESENT, PRESENT.json(node)), newest, now);
+    }
+
     /** Describes detectable clock skew: a node cannot activate a revision in the future, or before its commit. */
     private static String clock(RowCells node, ConfigRevision newest, Instant now) {
         if (node.text("time").isEmpty()) {

@@ -55,7 +55,7 @@ public record MachineCredentials(Path directory) {
     }
 
     /** Its time of modification is that of the last contact with the cluster. */
-    Path membersFile() {
+    public Path membersFile() {
         return directory.resolve("members");
     }
 

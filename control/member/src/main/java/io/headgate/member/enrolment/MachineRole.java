@@ -44,7 +44,7 @@ public enum MachineRole {
     }
 
     /** Returns the role that a certificate names, or null. */
-    static @Nullable MachineRole of(X509Certificate certificate) {
+    public static @Nullable MachineRole of(X509Certificate certificate) {
         String subject = certificate.getSubjectX500Principal().getName();
         return Stream.of(values())
                 .filter(role -> subject.endsWith(",OU=" + role.unit()))

@@ -1,0 +1,57 @@
+package io.headgate.certificates.order;
+
+import io.headgate.certificates.storage.CertificateStorage.Entry;
+import io.headgate.certificates.storage.UnsealedParts;
+import io.headgate.store.Store;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A fleet's managed certificates, as a client of its store sees them without sealing keys.
+ *
+ * @param byName without the certificates that this release cannot read
+ * @param sealingKeys the ids of the keys that a node needs to read all of them
+ */
+public record StoredCertificates(Map<String, Summary> byName, Set<String> sealingKeys) {
+    /** The state of one certificate. From {@code overdueAt}, its renewal is late enough for an alert. */
+    public record Summary(Instant overdueAt, Instant expires, boolean isRevoked) {}
+
+    /** Reads all certificates. Blocks. */
+    public static StoredCertificates read(Store store) {
+        UnsealedParts entries = UnsealedParts.read(store);
+        Map<String, Summary> byName = new HashMap<>();
+        for (String key : entries.json().keySet()) {
+            if (!EntryType.CERTIFICATE.equals(EntryType.of(key))) {
+                continue;
+            }
+            String name = EntryType.CERTIFICATE.subject(key);
+            Stored.Certificate certificate = find(entries, EntryType.CERTIFICATE, name);
+            if (certificate != null) {
+                Stored.RenewalInfo info = find(entries, EntryType.RENEWAL_INFO, name);
+                boolean isCurrent = info != null
+                        && info.serial().equals(certificate.issued().serial());
+                Instant renewAt = RenewalTimes.renewAt(certificate, isCurrent ? info : null);
+                byName.put(
+                        name,
+                        new Summary(
+                                RenewalTimes.overdueAt(certificate, renewAt),
+                                certificate.issued().notAfter(),
+                                certificate.revoked()));
+            }
+        }
+        return new StoredCertificates(byName, entries.sealingKeys());
+    }
+
+    private static <T> @Nullable T find(UnsealedParts entries, EntryType<T> type, String name) {
+        String json = entries.json().get(type.key(name));
+        var withoutSecret = new EntryType<>(type.prefix(), type.value(), /* needsSecret= */ false);
+        return json != null
+                        && EntryCodec.decode(withoutSecret, type.key(name), new Entry(json, /* secret= */ null))
+                                instanceof EntryCodec.Decoded.Value decoded
+                ? type.value().cast(decoded.value())
+                : null;
+    }
+}
