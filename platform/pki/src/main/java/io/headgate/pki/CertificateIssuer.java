@@ -169,8 +169,12 @@ public final class CertificateIssuer {
     }
 
     private byte[] signerName() throws GeneralSecurityException {
-        byte[] signer =
-                DerEncoder.sequence(DerEncoder.of(0x80, digest(own.leaf().getPublicKey())));
+        // Clients look for the identifier in the CA's certificate, which another program may have computed.
+        byte[] stated = own.leaf().getExtensionValue("2.5.29.14");
+        byte[] identifier = stated == null
+                ? digest(own.leaf().getPublicKey())
+                : DerValue.parse(DerValue.parse(stated).content()).content();
+        byte[] signer = DerEncoder.sequence(DerEncoder.of(0x80, identifier));
         return extension("2.5.29.35", /* isCritical= */ false, signer);
     }
 

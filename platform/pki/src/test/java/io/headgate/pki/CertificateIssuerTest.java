@@ -67,6 +67,21 @@ class CertificateIssuerTest {
     }
 
     @Test
+    @Tag("slow")
+    void aCaThatAnotherProgramCreatedCanSign(@TempDir Path folder) throws Exception {
+        var openssl = new OpenSsl(folder);
+        Path ca = folder.resolve("ca.pem");
+        Path key = folder.resolve("ca.key");
+        openssl.run("req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=old -keyout " + key
+                + " -out " + ca);
+        CertifiedKey made = CertificateIssuer.of(CertifiedKey.read(ca, key))
+                .issue("someone", List.of("a.example"), Instant.now(), Duration.ofDays(1));
+        Path issued = Files.writeString(folder.resolve("issued.pem"), made.certificatesPem());
+
+        assertThat(openssl.run("verify -CAfile " + ca + " " + issued)).isEqualTo(issued + ": OK\n");
+    }
+
+    @Test
     void aCertificateOfOnesOwnIsItsOwnAuthority() throws Exception {
         X509Certificate own = CertificateIssuer.selfSigned(
                         "front", List.of("localhost"), Instant.now(), Duration.ofDays(1))
