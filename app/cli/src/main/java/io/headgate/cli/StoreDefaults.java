@@ -73,8 +73,9 @@ public record StoreDefaults(Map<String, String> environment, List<String> prefix
      */
     public StoreConnectionSettings access(Said given, @Nullable String context) {
         Said said = given;
+        StoreConnectionSettings selected = null;
         if (context != null) {
-            said = said.or(Said.of(contexts.get().store(context)));
+            selected = contexts.get().store(context);
         } else {
             for (String prefix : prefixes) {
                 said = said.or(variables(prefix));
@@ -82,15 +83,18 @@ public record StoreDefaults(Map<String, String> environment, List<String> prefix
             if (said.endpoints == null) {
                 StoreContexts there = contexts.get();
                 String current = there.current();
-                said = current == null ? said : said.or(Said.of(there.store(current)));
+                selected = current == null ? null : there.store(current);
             }
         }
+        boolean followsMembers = selected != null && selected.followsMembers() && said.endpoints == null;
+        said = selected == null ? said : said.or(Said.of(selected));
         return new StoreConnectionSettings(
                 said.endpoints == null ? HERE : said.endpoints,
                 said.authority == null && said.certificate == null
                         ? null
                         : new EtcdClientTls(said.authority, said.certificate, said.key),
-                StoreLoginOptions.login(said.user, said.passwordFile));
+                StoreLoginOptions.login(said.user, said.passwordFile),
+                followsMembers);
     }
 
     private Said variables(String prefix) {

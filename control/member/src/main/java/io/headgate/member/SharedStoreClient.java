@@ -2,6 +2,7 @@ package io.headgate.member;
 
 import io.headgate.etcd.SharedEtcdClient;
 import io.headgate.fleet.store.StoreAddress;
+import io.headgate.pki.FileReloader;
 import io.headgate.store.Store;
 import java.io.IOException;
 import java.time.Duration;
@@ -14,6 +15,7 @@ public final class SharedStoreClient implements StoreAddress, AutoCloseable {
     /** Created at the first use, so that a node starts even if its TLS files are unusable. Guarded by {@code this}. */
     private @Nullable SharedEtcdClient client;
 
+    private @Nullable FileReloader<StoreConnectionSettings> members;
     private boolean isClosed;
 
     public SharedStoreClient(StoreConnectionSettings settings) {
@@ -25,12 +27,14 @@ public final class SharedStoreClient implements StoreAddress, AutoCloseable {
         return client().open(timeout);
     }
 
-    private synchronized SharedEtcdClient client() throws IOException {
+    synchronized SharedEtcdClient client() throws IOException {
         if (isClosed) {
             throw new IOException("the node is stopping");
         }
         if (client == null) {
-            client = new SharedEtcdClient(settings.urls(), settings.effectiveTls(), settings.login());
+            var made = new SharedEtcdClient(settings.current().urls(), settings.effectiveTls(), settings.login());
+            client = made;
+            members = settings.followsMembers() ? settings.follow(now -> made.useMembers(now.urls())) : null;
         }
         return client;
     }
@@ -43,13 +47,16 @@ public final class SharedStoreClient implements StoreAddress, AutoCloseable {
     @Override
     public synchronized void close() {
         isClosed = true;
+        if (members != null) {
+            members.close();
+        }
         if (client != null) {
             client.close();
         }
     }
 
     @Override
-    public String toString() {
-        return settings.toString();
+    public synchronized String toString() {
+        return (members == null ? settings : members.get()).toString();
     }
 }

@@ -9,11 +9,13 @@ import io.headgate.fleet.store.StoreAddress;
 import io.headgate.member.enrolment.MachineCredentials;
 import io.headgate.pki.CertificateText;
 import io.headgate.pki.CertifiedKey;
+import io.headgate.pki.FileReloader;
 import io.headgate.store.auth.AuthPrincipal;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,11 +24,13 @@ import org.jspecify.annotations.Nullable;
  * @param endpoints where its members serve clients; at least one
  * @param tls null: plain text, unless an endpoint says otherwise
  * @param login null: anonymous, or the user that the client certificate names
+ * @param followsMembers whether the endpoints are those that an enrolled machine has learnt of, which change
  */
 public record StoreConnectionSettings(
         List<StoreEndpoint> endpoints,
         @Nullable EtcdClientTls tls,
-        @Nullable EtcdLogin login) implements StoreAddress {
+        @Nullable EtcdLogin login,
+        boolean followsMembers) implements StoreAddress {
     private static final EtcdClientTls TRUSTING_THE_SYSTEM = new EtcdClientTls(null, null, null);
 
     public StoreConnectionSettings {
@@ -36,6 +40,12 @@ public record StoreConnectionSettings(
         }
     }
 
+    /** Settings with fixed endpoints. */
+    public StoreConnectionSettings(
+            List<StoreEndpoint> endpoints, @Nullable EtcdClientTls tls, @Nullable EtcdLogin login) {
+        this(endpoints, tls, login, /* followsMembers= */ false);
+    }
+
     /** Settings without a login. */
     public StoreConnectionSettings(List<StoreEndpoint> endpoints, @Nullable EtcdClientTls tls) {
         this(endpoints, tls, /* login= */ null);
@@ -43,7 +53,36 @@ public record StoreConnectionSettings(
 
     /** Returns these settings with another login. */
     public StoreConnectionSettings withLogin(@Nullable EtcdLogin other) {
-        return new StoreConnectionSettings(endpoints, tls, other);
+        return new StoreConnectionSettings(endpoints, tls, other, followsMembers);
+    }
+
+    /** Returns the members that an enrolled machine has learnt of; none for any other certificate. */
+    public static List<StoreEndpoint> knownMembers(@Nullable MachineCredentials credentials) {
+        try {
+            return credentials == null
+                    ? List.of()
+                    : credentials.members().stream()
+                            .flatMap(each -> StoreEndpoint.parse(each).stream())
+                            .toList();
+        } catch (IOException _) {
+            return List.of();
+        }
+    }
+
+    /** Returns these settings with the members that are known now. Reads a file if they {@link #followsMembers}. */
+    public StoreConnectionSettings current() {
+        List<StoreEndpoint> known = knownMembers(followsMembers ? credentials() : null);
+        return known.isEmpty() ? this : new StoreConnectionSettings(known, tls, login, followsMembers);
+    }
+
+    /** Keeps {@link #current} until the result is closed. The listener gets its first value, and each later one. */
+    public FileReloader<StoreConnectionSettings> follow(Consumer<StoreConnectionSettings> listener) throws IOException {
+        MachineCredentials credentials = followsMembers ? credentials() : null;
+        return FileReloader.of(credentials == null ? List.of() : List.of(credentials.membersFile()), () -> {
+            StoreConnectionSettings now = current();
+            listener.accept(now);
+            return now;
+        });
     }
 
     /** Returns the credentials from {@code headgate cluster init} or {@code join}, or null for any others. */
@@ -68,12 +107,18 @@ public record StoreConnectionSettings(
 
     @Override
     public @Nullable String leaderless() {
-        return QuorumDiagnosis.of(this);
+        return QuorumDiagnosis.of(current());
     }
 
     @Override
     public EtcdStore connect(Duration timeout) throws IOException {
-        return EtcdStore.connect(urls(), effectiveTls(), login, timeout);
+        var shared = new SharedStoreClient(this);
+        try {
+            return shared.client().open(timeout, shared::close);
+        } catch (IOException | RuntimeException failed) {
+            shared.close();
+            throw failed;
+        }
     }
 
     List<URI> urls() {

@@ -9,6 +9,7 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -21,37 +22,76 @@ final class FailoverChannel extends Channel implements AutoCloseable {
     /** Marks a call that cannot be repeated. Once sent, it waits for its member even if that is replaced. */
     static final CallOptions.Key<Boolean> AT_MOST_ONCE = CallOptions.Key.createWithDefault("at-most-once", false);
 
-    private final List<EtcdConnection> members;
-    private final MemberFailover selector;
+    /** Written under this monitor. */
+    private volatile Members current;
+
+    /** Kept until the next replacement, for the calls that it still has. Guarded by this, as is the next field. */
+    private @Nullable Members replaced;
+
+    private boolean isClosed;
+
+    private record Members(List<EtcdConnection> connections, MemberFailover selector) {
+        static Members of(List<EtcdConnection> endpoints) {
+            List<EtcdConnection> connections = IntStream.range(0, MemberFailover.connectionCount(endpoints.size()))
+                    .mapToObj(i -> i < endpoints.size()
+                            ? endpoints.get(i)
+                            : endpoints.getFirst().spare())
+                    .toList();
+            return new Members(connections, new MemberFailover(endpoints.size(), connections::get));
+        }
+
+        void close() {
+            selector.close();
+            connections.forEach(EtcdConnection::close);
+        }
+    }
 
     /** Takes ownership of the connections. */
     FailoverChannel(List<EtcdConnection> endpoints) {
-        this.members = IntStream.range(0, MemberFailover.connectionCount(endpoints.size()))
-                .mapToObj(i -> i < endpoints.size()
-                        ? endpoints.get(i)
-                        : endpoints.getFirst().spare())
-                .toList();
-        this.selector = new MemberFailover(endpoints.size(), members::get);
+        current = Members.of(endpoints);
+    }
+
+    /** Sends later calls to other members, after waiting for one of them to respond. Takes ownership as well. */
+    void replace(List<EtcdConnection> endpoints, Duration timeout) {
+        Members next = Members.of(endpoints);
+        try {
+            boolean _ = next.selector().awaitMember(timeout);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        Members unused = next;
+        synchronized (this) {
+            if (!isClosed) {
+                unused = replaced;
+                replaced = current;
+                current = next;
+            }
+        }
+        if (unused != null) {
+            unused.close();
+        }
     }
 
     /** Sends later calls over new connections. Calls in flight keep theirs. */
     void reconnect() {
-        members.forEach(EtcdConnection::disconnect);
+        current.connections().forEach(EtcdConnection::disconnect);
     }
 
     MemberFailover selector() {
-        return selector;
+        return current.selector();
     }
 
     @Override
     public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
         var departure = new CallDeparture();
-        MemberFailover.TrackedCall tracked = selector.track(
-                /* isLongLived= */ !method.getType().serverSendsOneMessage(),
-                () -> !options.getOption(AT_MOST_ONCE) || !departure.hasLeft());
+        Members members = current;
+        MemberFailover.TrackedCall tracked = members.selector()
+                .track(
+                        /* isLongLived= */ !method.getType().serverSendsOneMessage(),
+                        () -> !options.getOption(AT_MOST_ONCE) || !departure.hasLeft());
         Context previous = tracked.context().attach();
         try {
-            Channel member = members.get(tracked.member()).channel();
+            Channel member = members.connections().get(tracked.member()).channel();
             return reportingEnd(member.newCall(method, options.withStreamTracerFactory(departure)), tracked);
         } finally {
             tracked.context().detach(previous);
@@ -86,12 +126,19 @@ final class FailoverChannel extends Channel implements AutoCloseable {
 
     @Override
     public String authority() {
-        return members.getFirst().channel().authority();
+        return current.connections().getFirst().channel().authority();
     }
 
     @Override
     public void close() {
-        selector.close();
-        members.forEach(EtcdConnection::close);
+        Members previous;
+        synchronized (this) {
+            isClosed = true;
+            previous = replaced;
+        }
+        if (previous != null) {
+            previous.close();
+        }
+        current.close();
     }
 }

@@ -8,6 +8,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,11 @@ import org.jspecify.annotations.Nullable;
 public final class SharedEtcdClient implements AutoCloseable {
     private static final int DEFAULT_PORT = 2379;
 
-    private final String target;
+    /** The wait for a new member, before calls go to the new members regardless. */
+    private static final Duration SWITCH_TIMEOUT = Duration.ofSeconds(5);
+
+    private volatile String target;
+    private final Function<URI, EtcdConnection> connector;
     private final FailoverChannel channel;
     private final AuthenticatedChannel authenticated;
 
@@ -38,21 +43,13 @@ public final class SharedEtcdClient implements AutoCloseable {
      */
     public SharedEtcdClient(List<URI> members, @Nullable EtcdClientTls tls, @Nullable EtcdLogin login)
             throws IOException {
-        if (members.isEmpty() || members.stream().anyMatch(member -> member.getHost() == null)) {
-            throw new IllegalArgumentException("members: " + members + " (expected: one or more URLs with a host)");
-        }
-        target = members.stream().map(URI::getAuthority).distinct().collect(Collectors.joining(","));
+        target = target(members);
         FileReloader<SslContext> files = tls == null ? null : tls.renewed();
         SslContext context = files == null ? null : new ReloadingSslContext(files);
+        connector = member -> EtcdConnection.to(
+                member.getHost(), member.getPort() < 0 ? DEFAULT_PORT : member.getPort(), context, tls, login);
         try {
-            channel = new FailoverChannel(members.stream()
-                    .map(member -> EtcdConnection.to(
-                            member.getHost(),
-                            member.getPort() < 0 ? DEFAULT_PORT : member.getPort(),
-                            context,
-                            tls,
-                            login))
-                    .toList());
+            channel = new FailoverChannel(members.stream().map(connector).toList());
         } catch (RuntimeException failed) {
             if (files != null) {
                 files.close();
@@ -61,6 +58,22 @@ public final class SharedEtcdClient implements AutoCloseable {
         }
         tlsFiles = files;
         authenticated = new AuthenticatedChannel(channel, login, tls);
+    }
+
+    private static String target(List<URI> members) {
+        if (members.isEmpty() || members.stream().anyMatch(member -> member.getHost() == null)) {
+            throw new IllegalArgumentException("members: " + members + " (expected: one or more URLs with a host)");
+        }
+        return members.stream().map(URI::getAuthority).distinct().collect(Collectors.joining(","));
+    }
+
+    /** Moves all stores to another list of the same cluster's members. They keep their watches and leases. Blocks. */
+    public void useMembers(List<URI> members) {
+        String next = target(members);
+        if (!next.equals(target)) {
+            channel.replace(members.stream().map(connector).toList(), SWITCH_TIMEOUT);
+            target = next;
+        }
     }
 
     /**
@@ -73,7 +86,8 @@ public final class SharedEtcdClient implements AutoCloseable {
         return open(timeout, () -> {});
     }
 
-    EtcdStore open(Duration timeout, Runnable onClose) {
+    /** Like {@link #open(Duration)}, with an action that follows the closing of the store. */
+    public EtcdStore open(Duration timeout, Runnable onClose) {
         reconnectIfRenewed();
         try {
             if (!channel.selector().awaitMember(timeout)) {

@@ -56,6 +56,30 @@ class SharedClientTest {
         }
     }
 
+    @Test
+    void anOpenStoreKeepsItsWatchAndLeaseWhenAllMembersAreReplaced() throws Exception {
+        try (var server = EphemeralServer.start();
+                var first = new SilentRelay(server.address());
+                var client = client(first.port());
+                Store store = client.open(Await.LIMIT)) {
+            LeaseHold lease = store.lease(TTL);
+            Subscription watch = store.watch(WatchRequest.of(KeyRange.of(KEY), 0));
+
+            client.useMembers(
+                    List.of(URI.create("http://127.0.0.1:" + server.address().getPort())));
+            closeEarly(first);
+
+            assertThat(store.put(KEY, KEY, lease.id())).isPositive();
+            assertThat(((Watch.Polled.Events) watch.next()).events())
+                    .singleElement()
+                    .isInstanceOf(Event.Put.class);
+        }
+    }
+
+    private static void closeEarly(AutoCloseable resource) throws Exception {
+        resource.close();
+    }
+
     /** The throttled response would take six times the TTL. */
     @Test
     @Tag("exhaustive")

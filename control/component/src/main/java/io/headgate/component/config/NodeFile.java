@@ -370,28 +370,17 @@ public record NodeFile(
                 return login == null ? member.access() : member.access().withLogin(login);
             }
             TlsFiles files = files(section);
-            List<StoreEndpoint> known = files == null || section.has("endpoints") ? List.of() : knownMembers(files);
+            List<StoreEndpoint> known = files == null || section.has("endpoints")
+                    ? List.of()
+                    : StoreConnectionSettings.knownMembers(MachineCredentials.of(files.certificate()));
             List<StoreEndpoint> endpoints = known.isEmpty() ? section.require("endpoints", Reader::endpoints) : known;
             if (endpoints == null || endpoints.isEmpty() || files == null) {
                 return null;
             }
-            var access = new StoreConnectionSettings(endpoints, files.asClient(), login);
+            var access = new StoreConnectionSettings(
+                    endpoints, files.asClient(), login, /* followsMembers= */ !known.isEmpty());
             warnOfPlainText(section, access);
             return access;
-        }
-
-        /** Returns the members that an enrolled machine has learnt of; none for other certificates. */
-        private static List<StoreEndpoint> knownMembers(TlsFiles files) {
-            MachineCredentials credentials = MachineCredentials.of(files.certificate());
-            try {
-                return credentials == null
-                        ? List.of()
-                        : credentials.members().stream()
-                                .flatMap(each -> StoreEndpoint.parse(each).stream())
-                                .toList();
-            } catch (IOException _) {
-                return List.of(); // The caller then requires endpoints.
-            }
         }
 
         /** Reads {@code user} and {@code password-file}; null if they are absent or invalid. */
@@ -633,7 +622,7 @@ public record NodeFile(
         same.put("node.name", name.equals(other.name));
         same.put("node.site", Objects.equals(site, other.site));
         same.put("node.gossip", Objects.equals(gossip, other.gossip));
-        same.put(STORE, isEdge == other.isEdge && store.equals(other.store));
+        same.put(STORE, isEdge == other.isEdge && store.current().equals(other.store.current()));
         same.put(MEMBER, Objects.equals(withoutBackups(member), withoutBackups(other.member)));
         same.put("member.backups", Objects.equals(backups(), other.backups()));
         return same.entrySet().stream()

@@ -8,8 +8,11 @@ import io.headgate.events.EventStore;
 import io.headgate.member.MemberDiscovery;
 import io.headgate.member.StoreConnectionSettings;
 import io.headgate.member.StoreMember;
+import io.headgate.pki.FileReloader;
 import io.headgate.store.MemberInfo;
 import io.headgate.store.auth.AuthPrincipal;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +36,9 @@ final class FleetEventLocation implements EventStoreLocation {
 
     private StoreConnectionSettings access;
     private RemoteEventStore remote;
+    /** Null unless the node has no member, and learns of the members with its certificate. */
+    private final @Nullable FileReloader<StoreConnectionSettings> enrolled;
+
     private boolean isClosed;
 
     /** Blocks for one request if the member runs in the node's other process, which is about to stop it. */
@@ -46,10 +52,18 @@ final class FleetEventLocation implements EventStoreLocation {
                 : List.of();
         access = MemberDiscovery.othersFirst(node.store(), node.name(), members);
         remote = access.connectEvents(timeout);
+        try {
+            enrolled = node.store().followsMembers() ? node.store().follow(_ -> {}) : null;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override
     public synchronized EventStore current() {
+        if (enrolled != null && !isClosed) {
+            use(enrolled.get());
+        }
         StoreMember running = member == null ? null : member.running();
         if (running == null || isClosed) {
             return remote;
@@ -71,8 +85,11 @@ final class FleetEventLocation implements EventStoreLocation {
             return;
         }
         members = listed;
-        StoreConnectionSettings changed = MemberDiscovery.othersFirst(node.store(), node.name(), listed);
-        if (!changed.equals(access)) {
+        use(MemberDiscovery.othersFirst(node.store(), node.name(), listed));
+    }
+
+    private void use(StoreConnectionSettings changed) {
+        if (!changed.endpoints().equals(access.endpoints())) {
             // Its requests in flight have ended by then.
             CompletableFuture.delayedExecutor(timeout.toNanos(), TimeUnit.NANOSECONDS)
                     .execute(remote::close);
@@ -87,6 +104,9 @@ final class FleetEventLocation implements EventStoreLocation {
         synchronized (this) {
             isClosed = true;
             last = remote;
+        }
+        if (enrolled != null) {
+            enrolled.close();
         }
         last.close();
     }
