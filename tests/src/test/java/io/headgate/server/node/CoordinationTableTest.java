@@ -1,5 +1,6 @@
 package io.headgate.server.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -33,6 +34,12 @@ import io.headgate.gossip.Gossip;
 import io.headgate.limit.RateShare;
 import io.headgate.limit.SecretHash;
 import io.headgate.limit.TokenClaims;
+import io.headgate.member.enrolment.EnrolledMachine;
+import io.headgate.member.enrolment.EnrolmentCall;
+import io.headgate.member.enrolment.EnrolmentService;
+import io.headgate.member.enrolment.MachineCredentials;
+import io.headgate.member.enrolment.MachineRole;
+import io.headgate.pki.PemFile;
 import io.headgate.ratelimit.RateLimits;
 import io.headgate.ratelimit.control.LimitControl;
 import io.headgate.ratelimit.quota.Quotas;
@@ -59,8 +66,10 @@ import io.headgate.telemetry.EventLog;
 import io.headgate.testkit.FreePorts;
 import io.headgate.writer.WriterRecord;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -70,6 +79,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -130,6 +140,8 @@ class CoordinationTableTest {
                 // A sender starts attempts only while this command renews its lease.
                 case DELIVER ->
                     commitsAlone(sender -> new EventCommand.Sync(sender, 1, List.of(), List.of(), List.of()));
+                case RENEW_MACHINE -> enrolsAlone(new EnrolmentCall.Renew());
+                case ENROL -> enrolsAlone(new EnrolmentCall.RotateCa());
                 case DRILL -> drills(store);
             };
         } catch (Unavailable unavailable) {
@@ -294,6 +306,27 @@ class CoordinationTableTest {
         } catch (CompletionException e) {
             assertThat(e).hasCauseInstanceOf(Unavailable.class);
             return false;
+        }
+    }
+
+    /** The caller's certificate is due: its cluster has just begun a rotation of the CA. */
+    private boolean enrolsAlone(EnrolmentCall<?> call) throws Exception {
+        var own = new MachineCredentials(folder);
+        var self = new EnrolledMachine("ephemeral", MachineRole.MEMBER, null, "127.0.0.1", 1, 2, own.ensureKey());
+        own.installPlaceholder(self);
+        try (var member = new EphemeralMember();
+                var service = new EnrolmentService(member, self.name(), own)) {
+            own.install(service.authority().found(self, Duration.ofDays(1)));
+            X509Certificate certificate =
+                    PemFile.read(own.certificate()).certificates().getFirst();
+            Function<EnrolmentCall<?>, String> send = each -> new String(
+                    service.respond(InetAddress.getLoopbackAddress(), certificate, each.encode())
+                            .join(),
+                    UTF_8);
+            assertThat(send.apply(new EnrolmentCall.RotateCa())).startsWith("ok");
+            member.cutOff();
+            String response = send.apply(call);
+            return response.startsWith("ok") && !response.contains("\"chain\":null");
         }
     }
 

@@ -103,6 +103,15 @@ public enum CoordinationTable {
             Needs.COMMITMENT,
             "a sender's lease in the event store",
             "only on the side with a quorum; other nodes take over"),
+    RENEW_MACHINE(
+            "renew a machine's cluster certificate",
+            "any member's copy of the CA and the machines",
+            "continues while the machine reaches one member"),
+    ENROL(
+            "join or remove a machine, rotate the CA",
+            Needs.COMMITMENT,
+            "one transaction",
+            "only on the side with a quorum; machines keep their access"),
     DRILL(
             "run a planned or unplanned failover",
             Needs.COMMITMENT,
@@ -161,7 +170,8 @@ public enum CoordinationTable {
     /** What it promises, as far as coordination goes; whether it needs any follows from this. */
     Specification<?, ?> model() {
         return switch (this) {
-            case ROUTE, START, SERVE_CERTIFICATE -> ConsistencyModel.CAUSAL.of(StandardObjects.register(2));
+            case ROUTE, START, SERVE_CERTIFICATE, RENEW_MACHINE ->
+                ConsistencyModel.CAUSAL.of(StandardObjects.register(2));
             case HEALTH ->
                 new StateGuarantee<>(
                         StandardObjects.set(2, /* removes= */ false), "stays found", (a, b) -> b.containsAll(a));
@@ -171,7 +181,7 @@ public enum CoordinationTable {
                 new StateGuarantee<>(StandardObjects.growingCounter(), "stays superseded", (a, b) -> a <= b);
             case COUNT -> new StateGuarantee<>(StandardObjects.growingCounter(), "stays used", (a, b) -> a <= b);
             case READ -> ConsistencyModel.LINEARIZABLE.of(StandardObjects.register(2));
-            case WRITE, LOCK, DIVIDE, BAN, CLAIM_REFRESH, SCALE, ORDER_CERTIFICATE, DELIVER, DRILL ->
+            case WRITE, LOCK, DIVIDE, BAN, CLAIM_REFRESH, SCALE, ORDER_CERTIFICATE, DELIVER, ENROL, DRILL ->
                 ConsistencyModel.LINEARIZABLE.of(StandardObjects.lease());
             case CONFIGURE, PUBLISH -> ConsistencyModel.SEQUENTIAL.of(StandardObjects.log(3));
             case ADMIT -> StandardSpecifications.shares(2);
