@@ -21,6 +21,15 @@ class SecurityPageTest {
             entry("Only members and witnesses can open", "EnrolmentStateTest onlyAMembersKeyOpensTheCa"),
             entry("Only their certificates", "EnrolmentStateTest onlyACurrentMemberCanBeAPeerOrAServer"),
             entry("An enrolled machine", "EnrolmentStateTest aCertificateForAnotherKeyIdentifiesNoMachine"),
+            entry(
+                    "A caller without a certificate",
+                    "EnrolmentServiceTest aCallerWithoutACertificateCanOnlyGreetAndJoin"),
+            entry(
+                    "Hand-made certificates",
+                    "EnrolmentStateTest handMadeCertificatesCountOnlyUntilAnOperatorEndsTheAdoption"),
+            entry("Backups are configured", "NodeFileTest aSharedConfigurationCannotScheduleBackups"),
+            entry("The backup directory", "NodeFileTest theBackupDirectoryIsNeverServed"),
+            entry("Retention deletes", "ScheduledBackupsTest retentionDeletesOnlyItsOwnBackups"),
             entry("Every admin API path", "ConfigApiTest whoMayNotIsToldWhatItTakesAndNothingChanges"),
             entry("Without `admin.tokens`, the", "NodeAdminTest onlyReadingIsAllowed"),
             entry("Without `admin.tokens`, web", "NodeAdminTest aHostThatIsNotLoopbackByItselfIsRefused"),

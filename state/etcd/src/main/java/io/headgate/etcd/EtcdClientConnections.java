@@ -4,6 +4,8 @@ import io.headgate.grpcjson.GrpcPortHttp1Handler;
 import io.netty.channel.Channel;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -51,6 +53,14 @@ final class EtcdClientConnections {
                 GrpcProtocolDetector.end(connection);
             }
         }
+    }
+
+    List<X509Certificate> certificates() {
+        return all.stream()
+                .map(connection ->
+                        connection.attr(ClientGateHandler.CERTIFICATE).get())
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     /** Ends the connections whose certificates a gate no longer admits. */

@@ -27,6 +27,7 @@ import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -301,6 +302,11 @@ public final class EtcdServer implements AutoCloseable {
     /** Ends the connections that the server's gate no longer admits. Not a stable API. */
     public void disconnectRejected(ClientGate gate) {
         parts.connections.disconnectRejected(gate);
+    }
+
+    /** Returns the certificates of the open connections that a gate has admitted. Not a stable API. */
+    public List<X509Certificate> clientCertificates() {
+        return parts.connections.certificates();
     }
 
     /** Serves {@code /metrics} from this source; until this is called, the path is not found. */

@@ -34,22 +34,45 @@ import picocli.CommandLine.Spec;
 
 /** The subcommands of {@code headgate cluster} that call the members of an existing cluster. */
 final class ClusterAdminCommands {
+    private static final String ADOPTING =
+            "Hand-made certificates are accepted until you run headgate cluster rotate-ca --finish.\n";
+
     private ClusterAdminCommands() {}
 
-    private static MachineCredentials credentials(StoreClientOptions client) throws IOException {
-        MachineCredentials credentials = client.access().credentials();
-        if (credentials == null) {
-            throw new IOException("these credentials are not from headgate cluster init or join. Select such a"
-                    + " context with --context.");
-        }
-        return credentials;
-    }
+    /** A subcommand with the options of a store's client. */
+    abstract static class MemberCall implements Callable<Integer> {
+        @Spec
+        CommandSpec spec = CommandSpec.create();
 
-    private static <R> R send(StoreClientOptions client, EnrolmentCall<R> call) throws IOException {
-        List<String> members = client.endpoints().stream()
-                .map(each -> AddressText.of(each.address()))
-                .toList();
-        return EnrolmentClient.of(credentials(client)).call(members, call);
+        @Mixin
+        StoreClientOptions client = new StoreClientOptions();
+
+        /** Makes the calls, and prints the result. */
+        abstract void run() throws IOException, InterruptedException;
+
+        @Override
+        public Integer call() throws InterruptedException {
+            return ClusterCommand.reporting(spec, () -> {
+                run();
+                return "";
+            });
+        }
+
+        MachineCredentials credentials() throws IOException {
+            MachineCredentials credentials = client.access().credentials();
+            if (credentials == null) {
+                throw new IOException("these credentials are not from headgate cluster init or join. Select such a"
+                        + " context with --context.");
+            }
+            return credentials;
+        }
+
+        <R> R send(EnrolmentCall<R> call) throws IOException {
+            List<String> members = client.endpoints().stream()
+                    .map(each -> AddressText.of(each.address()))
+                    .toList();
+            return EnrolmentClient.of(credentials()).call(members, call);
+        }
     }
 
     /** {@code cluster list}. */
@@ -57,39 +80,31 @@ final class ClusterAdminCommands {
             name = "list",
             description = "List the machines with their certificates, and the usable join tokens.",
             mixinStandardHelpOptions = true)
-    static final class ListMachines implements Callable<Integer> {
-        @Spec
-        private CommandSpec spec = CommandSpec.create();
-
-        @Mixin
-        private StoreClientOptions client = new StoreClientOptions();
+    static final class ListMachines extends MemberCall {
 
         @Override
-        public Integer call() throws InterruptedException {
-            return ClusterCommand.reporting(spec, () -> {
-                ClusterInventory inventory = send(client, new EnrolmentCall.Inspect());
-                TextTable machines = table("MACHINE", "ROLE", "SITE", "ADDRESS", "CA", "EXPIRES");
-                inventory
-                        .machines()
-                        .forEach(each -> machines.row(
-                                each.name(),
-                                each.role(),
-                                cell(each.site()),
-                                cell(each.address()),
-                                cell(each.ca()),
-                                cell(each.expires())));
-                TextTable tokens = table("TOKEN", "ROLE", "USES", "EXPIRES", "CREATED BY");
-                inventory
-                        .tokens()
-                        .forEach(each -> tokens.row(
-                                each.id(),
-                                each.role(),
-                                String.valueOf(each.usesLeft()),
-                                each.expires(),
-                                each.creator()));
-                client.print(machines.render() + (tokens.isEmpty() ? "" : "\n" + tokens.render()), inventory);
-                return "";
-            });
+        void run() throws IOException {
+            ClusterInventory inventory = send(new EnrolmentCall.Inspect());
+            TextTable machines = table("MACHINE", "ROLE", "SITE", "ADDRESS", "CA", "EXPIRES");
+            inventory
+                    .machines()
+                    .forEach(each -> machines.row(
+                            each.name(),
+                            each.role(),
+                            cell(each.site()),
+                            cell(each.address()),
+                            cell(each.ca()),
+                            cell(each.expires())));
+            TextTable tokens = table("TOKEN", "ROLE", "USES", "EXPIRES", "CREATED BY");
+            inventory
+                    .tokens()
+                    .forEach(each -> tokens.row(
+                            each.id(), each.role(), String.valueOf(each.usesLeft()), each.expires(), each.creator()));
+            client.print(
+                    machines.render()
+                            + (tokens.isEmpty() ? "" : "\n" + tokens.render())
+                            + (inventory.acceptsHandMade() ? "\n" + ADOPTING : ""),
+                    inventory);
         }
 
         private static TextTable table(String... columns) {
@@ -122,12 +137,7 @@ final class ClusterAdminCommands {
             name = "create",
             description = "Create a join token, and print the command that uses it.",
             mixinStandardHelpOptions = true)
-    static final class CreateToken implements Callable<Integer> {
-        @Spec
-        private CommandSpec spec = CommandSpec.create();
-
-        @Mixin
-        private StoreClientOptions client = new StoreClientOptions();
+    static final class CreateToken extends MemberCall {
 
         @Option(
                 names = "--role",
@@ -150,17 +160,14 @@ final class ClusterAdminCommands {
         private int uses = 1;
 
         @Override
-        public Integer call() throws InterruptedException {
+        void run() throws IOException {
             client.check("--ttl", ttl, ClusterAuthority.TOKEN_TTLS);
-            return ClusterCommand.reporting(spec, () -> {
-                var create = new EnrolmentCall.CreateToken(role, ttl.toSeconds(), uses);
-                JoinToken token = send(client, create);
-                String member = EnrolmentClient.firstRunning(credentials(client).members());
-                client.print(
-                        ClusterCommand.joinCommand(member, token) + "\n",
-                        new TreeMap<>(Map.of("id", token.id(), "token", token.text(), "member", member)));
-                return "";
-            });
+            var create = new EnrolmentCall.CreateToken(role, ttl.toSeconds(), uses);
+            JoinToken token = send(create);
+            String member = EnrolmentClient.firstRunning(credentials().members());
+            client.print(
+                    ClusterCommand.joinCommand(member, token) + "\n",
+                    new TreeMap<>(Map.of("id", token.id(), "token", token.text(), "member", member)));
         }
     }
 
@@ -169,22 +176,14 @@ final class ClusterAdminCommands {
             name = "revoke",
             description = "Revoke a join token. Machines that have used it stay.",
             mixinStandardHelpOptions = true)
-    static final class RevokeToken implements Callable<Integer> {
-        @Spec
-        private CommandSpec spec = CommandSpec.create();
-
-        @Mixin
-        private StoreClientOptions client = new StoreClientOptions();
+    static final class RevokeToken extends MemberCall {
 
         @Parameters(paramLabel = "ID", description = "The token's id, as headgate cluster list shows it.")
         private String id = "";
 
         @Override
-        public Integer call() throws InterruptedException {
-            return ClusterCommand.reporting(spec, () -> {
-                client.print("revoked token " + id + "\n", send(client, new EnrolmentCall.RevokeToken(id)));
-                return "";
-            });
+        void run() throws IOException {
+            client.print("revoked token " + id + "\n", send(new EnrolmentCall.RevokeToken(id)));
         }
     }
 
@@ -193,37 +192,30 @@ final class ClusterAdminCommands {
             name = "remove",
             description = "Remove a machine: end its access and its open connections, and print what to rotate.",
             mixinStandardHelpOptions = true)
-    static final class RemoveMachine implements Callable<Integer> {
-        @Spec
-        private CommandSpec spec = CommandSpec.create();
-
-        @Mixin
-        private StoreClientOptions client = new StoreClientOptions();
+    static final class RemoveMachine extends MemberCall {
 
         @Parameters(paramLabel = "NAME", description = "The machine's name.")
         private String name = "";
 
         @Override
-        public Integer call() throws InterruptedException {
-            return ClusterCommand.reporting(spec, () -> {
-                ClusterInventory before = send(client, new EnrolmentCall.Inspect());
-                ClusterInventory after = send(client, new EnrolmentCall.Remove(name));
-                String advice = before.machines().stream()
-                        .filter(each -> each.name().equals(name))
-                        .map(each -> advice(MachineRole.valueOf(each.role().toUpperCase(Locale.ROOT))))
-                        .collect(Collectors.joining());
-                client.print("removed " + name + "\n" + advice, after);
-                return "";
-            });
+        void run() throws IOException {
+            ClusterInventory before = send(new EnrolmentCall.Inspect());
+            ClusterInventory after = send(new EnrolmentCall.Remove(name));
+            String advice = before.machines().stream()
+                    .filter(each -> each.name().equals(name))
+                    .map(each -> advice(MachineRole.valueOf(each.role().toUpperCase(Locale.ROOT)), after))
+                    .collect(Collectors.joining());
+            client.print("removed " + name + "\n" + advice + (after.acceptsHandMade() ? ADOPTING : ""), after);
         }
 
-        private static String advice(MachineRole role) {
+        private static String advice(MachineRole role, ClusterInventory cluster) {
             if (role == MachineRole.GUARD) {
                 return "";
             }
+            String again = cluster.authorities().size() > 1 ? ", once the current rotation has ended" : "";
             return "If its disk may be in other hands, replace what it knew:\n"
                     + "  the nodes' secret: headgate secret rotate\n"
-                    + (role.votes() ? "  the CA's key: headgate cluster rotate-ca\n" : "")
+                    + (role.votes() ? "  the CA's key: headgate cluster rotate-ca" + again + "\n" : "")
                     + (role.serves()
                             ? "  the sealing keys, and the keys that they protect: see \"After a leak\" in the manual\n"
                             : "");
@@ -236,14 +228,8 @@ final class ClusterAdminCommands {
             description = "Replace the cluster's CA without an outage, or continue a rotation. The old CA is trusted"
                     + " until every machine has a certificate from the new one.",
             mixinStandardHelpOptions = true)
-    static final class RotateCa implements Callable<Integer> {
+    static final class RotateCa extends MemberCall {
         private static final DurationBounds WAIT = new DurationBounds(Duration.ZERO, Duration.ofHours(1));
-
-        @Spec
-        private CommandSpec spec = CommandSpec.create();
-
-        @Mixin
-        private StoreClientOptions client = new StoreClientOptions();
 
         @Option(
                 names = "--wait",
@@ -254,31 +240,28 @@ final class ClusterAdminCommands {
 
         @Option(
                 names = "--finish",
-                description = "End the current rotation now. Nodes and clients that still use the old CA must rejoin.")
+                description =
+                        "End an adoption, or the current rotation. Nodes and clients that still use the old CA must rejoin.")
         private boolean finishes;
 
         @Override
-        public Integer call() throws InterruptedException {
+        void run() throws IOException, InterruptedException {
             client.check("--wait", wait, WAIT);
-            return ClusterCommand.reporting(spec, () -> {
-                if (!finishes) {
-                    var _ = send(client, new EnrolmentCall.RotateCa());
-                }
-                MachineRenewal.renewNow(credentials(client));
-                ClusterInventory done = finishes ? send(client, new EnrolmentCall.RetireCa()) : await();
-                String rejoin =
-                        done.behind().isEmpty() ? "" : "must rejoin: " + String.join(", ", done.behind()) + "\n";
-                client.print("only CA " + done.authorities().getLast() + " is trusted\n" + rejoin, done);
-                return "";
-            });
+            if (!finishes) {
+                var _ = send(new EnrolmentCall.RotateCa());
+            }
+            MachineRenewal.renewNow(credentials());
+            ClusterInventory done = finishes ? send(new EnrolmentCall.RetireCa()) : await();
+            String rejoin = done.behind().isEmpty() ? "" : "must rejoin: " + String.join(", ", done.behind()) + "\n";
+            client.print("only CA " + done.authorities().getLast() + " is trusted\n" + rejoin, done);
         }
 
         private ClusterInventory await() throws IOException, InterruptedException {
             long deadlineNanos = System.nanoTime() + wait.toNanos();
             try (ProgressReporter work = ProgressReporter.on(spec)) {
                 while (true) {
-                    MachineRenewal.renewIfDue(credentials(client));
-                    ClusterInventory now = send(client, new EnrolmentCall.Inspect());
+                    MachineRenewal.renewIfDue(credentials());
+                    ClusterInventory now = send(new EnrolmentCall.Inspect());
                     if (now.authorities().size() == 1) {
                         return now;
                     }

@@ -86,9 +86,19 @@ final class ClusterInitCommand implements Callable<Integer> {
             description = "With --restore: the lost cluster's sealing.keys.")
     private @Nullable Path sealingKeys;
 
+    @Option(
+            names = "--adopt",
+            paramLabel = "DIR",
+            description = "Adopt this member's hand-made cluster, whose CA headgate certs init put there.")
+    private @Nullable Path adopted;
+
     @Override
     public Integer call() throws InterruptedException {
         DurationConverter.check(spec, "--certificate-lifetime", lifetime, ClusterAuthority.LIFETIMES);
+        Path ca = adopted;
+        if (ca != null) {
+            return ClusterCommand.reporting(spec, () -> AdoptionStart.run(options, ca, address, lifetime));
+        }
         return ClusterCommand.reporting(spec, this::init);
     }
 

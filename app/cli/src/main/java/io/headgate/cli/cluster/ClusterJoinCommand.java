@@ -11,9 +11,11 @@ import io.headgate.member.enrolment.JoinProcedure;
 import io.headgate.member.enrolment.JoinToken;
 import io.headgate.member.enrolment.MachineCredentials;
 import io.headgate.member.enrolment.MachineRole;
+import io.headgate.pki.CertifiedKey;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -29,8 +31,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "join",
         description = "Join a cluster in the token's role. Verifies the cluster, checks ports, clocks and versions, and"
-                + " writes a node file, or a context for a client or a guard. Can be repeated, and lets a machine"
-                + " rejoin whose certificate has expired.",
+                + " writes a node file, or a context for a client or a guard. Can be repeated. With an existing node"
+                + " file, the machine rejoins, or is adopted.",
         mixinStandardHelpOptions = true)
 final class ClusterJoinCommand implements Callable<Integer> {
     private static final int MAX_TOKEN_BYTES = 1 << 10;
@@ -73,26 +75,69 @@ final class ClusterJoinCommand implements Callable<Integer> {
         var token = JoinToken.parse(
                 tokenText.equals("-") ? new String(System.in.readNBytes(MAX_TOKEN_BYTES), UTF_8) : tokenText);
         MachineRole role = Objects.requireNonNullElse(expectedRole, token.role());
-        boolean isNode = role.votes() || role.serves();
-        var nodeInstaller = new NodeInstaller(options);
-        var contextInstaller = new ContextInstaller(options.context());
-        MachineCredentials credentials = isNode ? nodeInstaller.credentials() : contextInstaller.credentials();
-        EnrolledMachine machine = options.machine(options.name(), role, isNode ? address() : "", credentials);
-        // A node that has joined before may be running.
-        List<Integer> ports = isNode && !credentials.isInstalled() ? options.listeningPorts(role) : List.of();
-        String contact = AddressText.of(resolved());
-        try (ProgressReporter work = ProgressReporter.on(spec)) {
-            work.isAt(() -> "checking the connections to the cluster, and joining");
-            new JoinProcedure(contact, token, machine, warning -> CommandError.say(spec, "warning: " + warning))
-                    .run(credentials, ports);
-        }
-        String joined = machine.name() + " joined as a " + role + ". ";
-        if (!isNode) {
-            contextInstaller.add(credentials);
+        if (!role.votes() && !role.serves()) {
+            var installer = new ContextInstaller(options.context());
+            MachineCredentials credentials = installer.credentials();
+            String joined = enrol(
+                    token,
+                    options.machine(options.name(), role, "", credentials),
+                    credentials,
+                    List.of(),
+                    /* handMade= */ null);
+            installer.add(credentials);
             return joined + "Commands use it through the context " + options.context() + ".\n";
         }
-        nodeInstaller.writeNodeFile(machine, credentials, contact);
+        ExistingNode existing = ExistingNode.read(options.file());
+        if (existing != null && existing.role() != role) {
+            throw new IOException(existing.file() + " describes a " + existing.role() + ", but the token is for a "
+                    + role + ". Create one with --role " + existing.role() + ".");
+        }
+        return existing != null && existing.isHandMade() ? adopt(token, existing) : joinAsNode(token, role, existing);
+    }
+
+    private String adopt(JoinToken token, ExistingNode existing) throws IOException {
+        CertifiedKey handMade = existing.certificate();
+        MachineCredentials credentials = existing.prepareCredentials(options.data());
+        var _ = existing.textWith(credentials);
+        return enrol(token, existing.machine(address(existing), credentials), credentials, List.of(), handMade)
+                + existing.adopt(credentials);
+    }
+
+    private String joinAsNode(JoinToken token, MachineRole role, @Nullable ExistingNode existing) throws IOException {
+        var installer = new NodeInstaller(options);
+        MachineCredentials credentials = installer.credentials();
+        EnrolledMachine machine = existing == null
+                ? options.machine(options.name(), role, address(existing), credentials)
+                : existing.machine(address(existing), credentials);
+        // A node that has joined before may be running.
+        List<Integer> ports = credentials.isInstalled() ? List.of() : options.listeningPorts(role);
+        String joined = enrol(token, machine, credentials, ports, /* handMade= */ null);
+        if (existing == null && role.serves() && Files.notExists(credentials.sealingKeys())) {
+            throw new IOException("no member has the sealing keys. Copy your saved file to " + credentials.sealingKeys()
+                    + " with mode 600, and repeat this command.");
+        }
+        installer.writeNodeFile(machine, credentials, AddressText.of(resolved()));
         return joined + "Start it with:\n  " + options.startCommand() + "\n";
+    }
+
+    private String enrol(
+            JoinToken token,
+            EnrolledMachine machine,
+            MachineCredentials credentials,
+            List<Integer> ports,
+            @Nullable CertifiedKey handMade)
+            throws IOException {
+        try (ProgressReporter work = ProgressReporter.on(spec)) {
+            work.isAt(() -> "checking the connections to the cluster, and joining");
+            new JoinProcedure(
+                            AddressText.of(resolved()),
+                            token,
+                            machine,
+                            handMade,
+                            warning -> CommandError.say(spec, "warning: " + warning))
+                    .run(credentials, ports);
+        }
+        return machine.name() + " joined as a " + machine.role() + ". ";
     }
 
     private InetSocketAddress resolved() throws IOException {
@@ -103,9 +148,10 @@ final class ClusterJoinCommand implements Callable<Integer> {
         return resolved;
     }
 
-    private String address() throws IOException {
-        if (address != null) {
-            return address;
+    private String address(@Nullable ExistingNode existing) throws IOException {
+        String known = address == null && existing != null ? existing.address() : address;
+        if (known != null) {
+            return known;
         }
         // Connecting a datagram socket chooses the route, and sends nothing.
         try (var socket = new DatagramSocket()) {

@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
  * @param folder the directory with the public certificate, {@code ca.pem}, and the private key, {@code authority.p12},
  *     which must not be shared
  */
-record PrivateCa(Path folder) {
+public record PrivateCa(Path folder) {
     private static final String ALIAS = "authority";
     /** Not a secret: only the key store's file permissions protect the key. */
     private static final char[] PASSWORD = "not a secret".toCharArray();
@@ -69,7 +69,11 @@ record PrivateCa(Path folder) {
         return packed.toByteArray();
     }
 
-    private CertificateIssuer issuer() throws IOException, GeneralSecurityException {
+    /** Opens the CA with its key. */
+    public CertificateIssuer issuer() throws IOException, GeneralSecurityException {
+        if (!Files.exists(keys())) {
+            throw new IOException(keys() + " does not exist (expected: a directory that headgate certs init created)");
+        }
         KeyStore store = KeyStore.getInstance(keys().toFile(), PASSWORD);
         return CertificateIssuer.of(CertifiedKey.of(
                 (PrivateKey) store.getKey(ALIAS, PASSWORD), List.of((X509Certificate) store.getCertificate(ALIAS))));

@@ -2,8 +2,10 @@ package io.headgate.member.enrolment;
 
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.member.enrolment.EnrolmentCall.Grant;
+import io.headgate.pki.CertificateText;
 import io.headgate.pki.SealedBox;
 import io.headgate.store.Member;
+import io.headgate.store.auth.AuthState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.security.GeneralSecurityException;
@@ -13,7 +15,6 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +62,7 @@ public final class ClusterAuthority {
         repository.update(state -> state.trust().authorities().isEmpty()
                 ? state.withTrust(new EnrolmentState.Trust(
                         lifetime.toSeconds(),
-                        List.of(ClusterCa.generate(newId(), List.of(founder), null, Instant.now()))))
+                        List.of(ClusterCa.generate(ClusterCa.newId(random), List.of(founder), null, Instant.now()))))
                 : state);
         return enrol(founder);
     }
@@ -74,12 +75,28 @@ public final class ClusterAuthority {
         return grant(after, issue(after, machine), /* sealingKeys= */ null);
     }
 
-    /** Throws unless a machine could join, and returns the current state. */
-    EnrolmentState check(JoinToken token, EnrolledMachine machine) {
+    /**
+     * Throws unless a machine could join, and returns the current state.
+     *
+     * @param presented the caller's certificate; a hand-made one proves that an existing name is the caller's
+     */
+    EnrolmentState check(JoinToken token, EnrolledMachine machine, @Nullable X509Certificate presented) {
         EnrolmentState state = repository.newest();
-
         var _ = state.join(token, machine, Instant.now());
-        requireUnusedName(state, machine);
+        boolean isHandMade = presented != null && state.isHandMade(presented);
+        String name = machine.name();
+        if (presented == null
+                || !isHandMade
+                || name.equals(AuthState.ROOT)
+                || !new CertificateText(presented).commonName().equals(name)) {
+            requireUnusedName(state, machine);
+        }
+        if (!state.machines().containsKey(name)
+                && !(isHandMade && machine.role().votes())
+                && member.members().stream().anyMatch(each -> each.name().equals(name))) {
+            throw new EnrolmentRejected(
+                    name + " is a member of the store. Pass its node file with --file, or choose another --name.");
+        }
         return state;
     }
 
@@ -89,28 +106,48 @@ public final class ClusterAuthority {
         }
     }
 
-    Grant join(JoinToken token, EnrolledMachine machine) throws GeneralSecurityException {
-        var _ = check(token, machine);
-        String sealingKeys = machine.role().serves()
-                ? SealedBox.seal(machine.key(), readSealingKeys(), MachineCredentials.SEALING_CONTEXT)
-                : null;
-        EnrolmentState after = repository.update(state -> shareCa(state.join(token, machine, Instant.now()), machine));
+    Grant join(JoinToken token, EnrolledMachine machine, @Nullable X509Certificate presented)
+            throws GeneralSecurityException {
+        String sealingKeys = sealingKeysFor(machine, check(token, machine, presented));
+        EnrolmentState after = repository.update(state -> {
+            EnrolmentState joined = shareCa(state.join(token, machine, Instant.now()), machine);
+            return presented != null && state.isHandMade(presented)
+                    ? joined.keepingHosts(machine.name(), presented)
+                    : joined;
+        });
         accounts.add(machine);
         return grant(after, issue(after, machine), sealingKeys);
     }
 
-    private byte[] readSealingKeys() {
+    /** Returns null if the machine needs none, or no member can have them. A witness leaves the call to a member. */
+    private @Nullable String sealingKeysFor(EnrolledMachine machine, EnrolmentState state)
+            throws GeneralSecurityException {
+        if (!machine.role().serves()) {
+            return null;
+        }
         try {
-            return Files.readAllBytes(credentials.sealingKeys());
+            byte[] keys = Files.readAllBytes(credentials.sealingKeys());
+            return SealedBox.seal(machine.key(), keys, MachineCredentials.SEALING_CONTEXT);
         } catch (IOException _) {
-            throw EnrolmentRejected.here(self + " does not have the sealing keys");
+            List<String> holders = state.members().stream()
+                    .filter(each -> each.role().serves() && !each.name().equals(machine.name()))
+                    .map(EnrolledMachine::name)
+                    .toList();
+            if (holders.isEmpty() || holders.equals(List.of(self))) {
+                return null;
+            }
+            throw EnrolmentRejected.here(self + " does not have the sealing keys. Start one of "
+                    + String.join(", ", holders) + ", or remove those that are gone");
         }
     }
 
     private EnrolmentState shareCa(EnrolmentState state, EnrolledMachine machine) throws GeneralSecurityException {
         List<ClusterCa> shared = new ArrayList<>();
         for (ClusterCa ca : state.trust().authorities()) {
-            shared.add(machine.role().votes() ? ca.sharedWith(machine, ca.open(self, key)) : ca);
+            shared.add(
+                    machine.role().votes() && !ca.id().equals(ClusterCa.HAND_MADE)
+                            ? ca.sharedWith(machine, ca.open(self, key))
+                            : ca);
         }
         return state.withAuthorities(shared);
     }
@@ -156,12 +193,12 @@ public final class ClusterAuthority {
         ClusterCa ca = state.newestCa();
         return ca.issue(
                 ca.open(self, key),
-                machine,
+                state.required(machine.name()),
                 Instant.now(),
                 Duration.ofSeconds(state.trust().lifetimeSeconds()));
     }
 
-    private static Grant grant(EnrolmentState state, @Nullable String chain, @Nullable String sealingKeys) {
+    static Grant grant(EnrolmentState state, @Nullable String chain, @Nullable String sealingKeys) {
         return new Grant(
                 state.trust().authorities().stream().map(ClusterCa::certificate).collect(Collectors.joining()),
                 chain,
@@ -191,9 +228,28 @@ public final class ClusterAuthority {
             case EnrolmentCall.RevokeToken(var id) -> repository.update(state -> state.revoke(id));
             case EnrolmentCall.Remove(var name) -> remove(name);
             case EnrolmentCall.RotateCa _ -> repository.update(this::rotate);
-            case EnrolmentCall.RetireCa _ -> repository.update(EnrolmentState::retire);
+            case EnrolmentCall.RetireCa _ -> retire();
         };
         return ClusterInventory.of(after, Instant.now());
+    }
+
+    private EnrolmentState retire() {
+        EnrolmentState state = repository.local();
+        if (state.isAdopting()) {
+            ClusterAdoption.requireComplete(state, member.members(), credentials);
+            addMissingAccounts();
+            accounts.enableAuthentication(random);
+        }
+        return repository.update(EnrolmentState::retire);
+    }
+
+    /** Adds the roles and users that {@link ClusterAdoption#begin} could not, because it ran outside the member. */
+    void addMissingAccounts() {
+        accounts.addRoles();
+        repository.local().machines().values().stream()
+                .map(EnrolmentState.Entry::machine)
+                .filter(machine -> !accounts.hasUser(machine.name()))
+                .forEach(accounts::add);
     }
 
     /** The record goes last, so that a removal that was interrupted can be repeated. */
@@ -203,27 +259,21 @@ public final class ClusterAuthority {
         if (name.equals(self)) {
             throw EnrolmentRejected.here("a member cannot remove itself; another one must be running");
         }
-        if (machine.role() == MachineRole.MEMBER
-                && state.members().stream()
-                                .filter(each -> each.role() == MachineRole.MEMBER)
-                                .count()
-                        == 1) {
-            throw new EnrolmentRejected(name + " is the only member that can give new nodes the sealing keys. Add"
-                    + " another machine with the role member first.");
-        }
         accounts.remove(machine);
         return repository.update(before -> before.remove(name));
     }
 
     private EnrolmentState rotate(EnrolmentState state) throws GeneralSecurityException {
+        if (state.isAdopting()) {
+            throw new EnrolmentRejected(
+                    "the cluster is being adopted. When all machines have joined, end that with headgate cluster rotate-ca --finish.");
+        }
         ClusterCa old = state.newestCa();
         return state.isRotating()
                 ? state
-                : state.withAuthorities(
-                        List.of(old, ClusterCa.generate(newId(), state.members(), old.open(self, key), Instant.now())));
-    }
-
-    private String newId() {
-        return HexFormat.of().toHexDigits(random.nextInt());
+                : state.withAuthorities(List.of(
+                        old,
+                        ClusterCa.generate(
+                                ClusterCa.newId(random), state.members(), old.open(self, key), Instant.now())));
     }
 }

@@ -20,6 +20,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,12 @@ import org.jspecify.annotations.Nullable;
  * @param sealedKeys the private key, sealed to each member's key, by the member's name
  */
 record ClusterCa(String id, String certificate, String crossCertificate, SortedMap<String, String> sealedKeys) {
+    /** The id of the CA that signed the certificates of a cluster that is being adopted. The store lacks its key. */
+    static final String HAND_MADE = "hand-made";
+
+    /** Lets a plain node serve its peers' queries, which do not check the name, but not pose as a member. */
+    private static final String NODE_HOST = "node.invalid";
+
     private static final Duration LIFETIME = Duration.ofDays(3650);
 
     /** Certificates start this much early, or a tenth of their lifetime if that is less, because clocks differ. */
@@ -37,6 +45,10 @@ record ClusterCa(String id, String certificate, String crossCertificate, SortedM
 
     ClusterCa {
         sealedKeys = Collections.unmodifiableSortedMap(new TreeMap<>(sealedKeys));
+    }
+
+    static String newId(RandomGenerator random) {
+        return HexFormat.of().toHexDigits(random.nextInt());
     }
 
     /** Generates a CA whose key these members can open. */
@@ -85,22 +97,39 @@ record ClusterCa(String id, String certificate, String crossCertificate, SortedM
         return new ClusterCa(id, certificate, crossCertificate, sealed);
     }
 
-    /** Returns a machine's certificate chain in PEM. Only the store's members can act as servers with it. */
-    String issue(CertificateIssuer opened, EnrolledMachine machine, Instant now, Duration lifetime)
+    /** Returns a machine's certificate chain in PEM. Only those of the store's members are valid for an address. */
+    String issue(CertificateIssuer opened, EnrolmentState.Entry entry, Instant now, Duration lifetime)
             throws GeneralSecurityException {
+        EnrolledMachine machine = entry.machine();
+        List<String> hosts = switch (machine.role()) {
+            case MEMBER, WITNESS ->
+                Stream.concat(Stream.of(machine.address()), entry.otherHosts().stream())
+                        .distinct()
+                        .toList();
+            case NODE -> List.of(NODE_HOST);
+            case CLIENT, GUARD -> List.of();
+        };
         Duration early = Collections.min(List.of(BACKDATING, lifetime.dividedBy(10)));
         X509Certificate leaf = opened.certifyMachine(
-                machine.name(),
-                machine.role().unit(),
-                machine.role().votes() ? List.of(machine.address()) : List.of(),
-                machine.key(),
-                now.minus(early),
-                lifetime.plus(early));
+                machine.name(), machine.role().unit(), hosts, machine.key(), now.minus(early), lifetime.plus(early));
         return CertifiedKey.pem(List.of(leaf)) + crossCertificate;
     }
 
     boolean hasIssued(X509Certificate leaf) {
         return leaf.getIssuerX500Principal().equals(parse(certificate).getSubjectX500Principal());
+    }
+
+    /** Returns whether one of the CAs in a PEM text has signed a certificate. */
+    static boolean hasSigned(String authorities, X509Certificate leaf) {
+        for (X509Certificate ca : parseAll(authorities)) {
+            try {
+                leaf.verify(ca.getPublicKey());
+                return true;
+            } catch (GeneralSecurityException _) {
+                // Another one may have.
+            }
+        }
+        return false;
     }
 
     /** Returns the value by which a token identifies a CA. */
@@ -111,10 +140,12 @@ record ClusterCa(String id, String certificate, String crossCertificate, SortedM
 
     /** Parses the first certificate of a PEM text. */
     static X509Certificate parse(String pem) {
+        return parseAll(pem).getFirst();
+    }
+
+    private static List<X509Certificate> parseAll(String pem) {
         try {
-            return new PemFile(Path.of("the cluster's certificate"), pem)
-                    .certificates()
-                    .getFirst();
+            return new PemFile(Path.of("the cluster's certificate"), pem).certificates();
         } catch (IOException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }

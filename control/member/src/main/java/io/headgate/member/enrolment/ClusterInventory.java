@@ -44,6 +44,11 @@ public record ClusterInventory(List<MachineItem> machines, List<TokenItem> token
         return Instant.ofEpochSecond(seconds).toString();
     }
 
+    /** Returns whether hand-made certificates are still accepted. */
+    public boolean acceptsHandMade() {
+        return authorities.contains(ClusterCa.HAND_MADE);
+    }
+
     /** Returns the names of the machines that do not use the newest CA. */
     public List<String> behind() {
         return machines.stream()

@@ -73,6 +73,17 @@ public sealed interface EnrolmentCall<R> {
         }
     }
 
+    /** Lists the clients that are connected to one member with a certificate from before its adoption. */
+    record ListHandMade() implements EnrolmentCall<HandMadeClients> {
+        @Override
+        public Class<HandMadeClients> responseType() {
+            return HandMadeClients.class;
+        }
+    }
+
+    /** The common names of their certificates. */
+    record HandMadeClients(List<String> names) {}
+
     /** A call that returns the inventory as it is afterwards. */
     sealed interface Administer extends EnrolmentCall<ClusterInventory> {
         @Override
@@ -90,7 +101,7 @@ public sealed interface EnrolmentCall<R> {
     /** Starts a rotation of the CA, unless one is in progress. */
     record RotateCa() implements Administer {}
 
-    /** Ends a rotation without waiting for plain nodes and clients. */
+    /** Ends an adoption, or a rotation without waiting for plain nodes and clients. */
     record RetireCa() implements Administer {}
 
     /** Parses a request, or throws an unchecked exception. */
@@ -103,6 +114,7 @@ public sealed interface EnrolmentCall<R> {
             case "Join" -> Json.read(json, Join.class);
             case "Renew" -> new Renew();
             case "CreateToken" -> Json.read(json, CreateToken.class);
+            case "ListHandMade" -> new ListHandMade();
             case "Inspect" -> new Inspect();
             case "RevokeToken" -> Json.read(json, RevokeToken.class);
             case "Remove" -> Json.read(json, Remove.class);

@@ -18,6 +18,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -52,15 +53,20 @@ public final class EnrolmentClient {
         CertifiedKey own = credentials.read();
         Instant expiry = own.leaf().getNotAfter().toInstant();
         if (expiry.isBefore(Instant.now())) {
-            throw new EnrolmentRejected(credentials.certificate() + " expired at " + expiry + ". To rejoin, run"
-                    + " headgate cluster token create --role " + MachineRole.of(own.leaf())
-                    + " elsewhere, then headgate cluster join here, with the same options as the first time.");
+            throw new EnrolmentRejected(
+                    credentials.certificate() + " expired at " + expiry + ". To rejoin, run"
+                            + " headgate cluster token create --role " + MachineRole.of(own.leaf())
+                            + " elsewhere, then headgate cluster join here, with the same --file and --data, or --name and --context.");
         }
         return new EnrolmentClient(JdkClientTls.context(PemFile.read(credentials.authorities()), own), null);
     }
 
-    /** Returns the CA that a token pins. The server is not verified for this, and gets nothing but the greeting. */
-    static X509Certificate pinnedCa(String endpoint, JoinToken token) throws IOException {
+    /**
+     * Returns the CA that a token pins. The server is not verified for this, and gets nothing but the greeting.
+     *
+     * @param handMade the certificate of a machine that is to be adopted, which the cluster must accept
+     */
+    static PemFile pinnedCa(String endpoint, JoinToken token, @Nullable X509Certificate handMade) throws IOException {
         SSLContext unverified;
         try {
             unverified = SSLContext.getInstance("TLS");
@@ -74,12 +80,17 @@ public final class EnrolmentClient {
         } catch (IOException e) {
             throw new IOException(
                     e.getMessage() + ". Name the client port of a running member of a cluster that"
-                            + " headgate cluster init created; etcd has no join.",
+                            + " headgate cluster init created, or adopted before its last restart; etcd has no join.",
                     e);
+        }
+        if (handMade != null && greeting.authorities().stream().noneMatch(pem -> ClusterCa.hasSigned(pem, handMade))) {
+            throw new EnrolmentRejected(
+                    endpoint + " does not accept the certificate in this node file. The file belongs to"
+                            + " another store, or the adoption has ended. To join as a new machine, move the file aside.");
         }
         return greeting.authorities().stream()
                 .filter(pem -> ClusterCa.pin(pem).equals(token.pin()))
-                .map(ClusterCa::parse)
+                .map(pem -> new PemFile(Path.of("the cluster's CA"), pem))
                 .findAny()
                 .orElseThrow(() -> new EnrolmentRejected(endpoint + " does not have the token's CA, so the token was"
                         + " not sent. It is for another cluster, or from before a rotation of the CA."));
@@ -98,9 +109,9 @@ public final class EnrolmentClient {
                         exchange(AddressText.parse(endpoint), call.encode()).split("\n", 2);
                 switch (response[0]) {
                     case "ok" -> {
-                        return Json.read(response[1].getBytes(UTF_8), call.responseType());
+                        return decode(response[response.length - 1], call);
                     }
-                    case "rejected" -> throw new EnrolmentRejected(response[1]);
+                    case "rejected" -> throw new EnrolmentRejected(response[response.length - 1]);
                     default -> failures.add(endpoint + ": " + response[response.length - 1]);
                 }
             } catch (EOFException _) {
@@ -110,6 +121,14 @@ public final class EnrolmentClient {
             }
         }
         throw new IOException(String.join("; ", failures));
+    }
+
+    private static <R> R decode(String json, EnrolmentCall<R> call) throws IOException {
+        try {
+            return Json.read(json.getBytes(UTF_8), call.responseType());
+        } catch (RuntimeException e) {
+            throw new IOException("the response is malformed", e);
+        }
     }
 
     private String exchange(InetSocketAddress member, byte[] request) throws IOException {

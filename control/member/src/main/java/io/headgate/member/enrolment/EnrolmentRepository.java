@@ -63,6 +63,11 @@ final class EnrolmentRepository {
 
     /** Applies a change atomically, and returns the state after it. */
     EnrolmentState update(Update update) {
+        return update(store, update);
+    }
+
+    /** Applies a change through any client of the store. */
+    static EnrolmentState update(Store store, Update update) {
         return store.run(IsolationLevel.STRICT, transaction -> {
             EnrolmentState before = decode(transaction.range(ALL));
             EnrolmentState after;

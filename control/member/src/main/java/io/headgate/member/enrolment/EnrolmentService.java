@@ -10,6 +10,7 @@ import io.headgate.etcd.ClientGate;
 import io.headgate.etcd.EtcdServer;
 import io.headgate.member.enrolment.EnrolmentCall.Grant;
 import io.headgate.member.enrolment.EnrolmentCall.Greeting;
+import io.headgate.pki.CertificateText;
 import io.headgate.process.BuildInfo;
 import io.headgate.store.AbortedException;
 import io.headgate.store.Member;
@@ -26,6 +27,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +57,10 @@ public final class EnrolmentService implements ClientGate, AutoCloseable {
 
     private volatile Consumer<String> audit = LOG::warn;
     private volatile Runnable disconnectRejected = () -> {};
+    private volatile Supplier<List<X509Certificate>> connected = List::of;
+
+    /** Confined to the task that follows the state. */
+    private boolean hasCheckedAccounts;
 
     public EnrolmentService(Member member, String name, MachineCredentials credentials) throws IOException {
         this.member = member;
@@ -66,13 +72,19 @@ public final class EnrolmentService implements ClientGate, AutoCloseable {
         renewal = tasks.task("certificate-renewal", new MachineRenewal(credentials, authority::renew));
         follower = tasks.task("enrolment-state", () -> {
             refresh();
+            if (state.isAdopting() && !hasCheckedAccounts && member.leader() != 0) {
+                authority.addMissingAccounts();
+                hasCheckedAccounts = true;
+            }
             return POLL_INTERVAL;
         });
+        state = repository.local();
     }
 
     /** Starts following the state for a server that has this gate. */
     public void start(EtcdServer server) {
         disconnectRejected = () -> server.disconnectRejected(this);
+        connected = server::clientCertificates;
         follower.wake();
         renewal.wake();
     }
@@ -90,7 +102,7 @@ public final class EnrolmentService implements ClientGate, AutoCloseable {
         EnrolmentState before = state;
         EnrolmentState next = repository.local();
         state = next;
-        if (!next.removed().equals(before.removed())) {
+        if (!next.removed().equals(before.removed()) || next.isAdopting() != before.isAdopting()) {
             disconnectRejected.run();
         }
         if (next.trust().authorities().size() != before.trust().authorities().size()) {
@@ -100,7 +112,8 @@ public final class EnrolmentService implements ClientGate, AutoCloseable {
 
     @Override
     public boolean admits(X509Certificate certificate) {
-        return state.identify(certificate) != null;
+        EnrolmentState now = state;
+        return now.identify(certificate) != null || now.isHandMade(certificate);
     }
 
     /** Returns whether a trusted certificate may use the peer port of a member, whose service may not exist yet. */
@@ -135,9 +148,9 @@ public final class EnrolmentService implements ClientGate, AutoCloseable {
             throws GeneralSecurityException {
         return switch (call) {
             case EnrolmentCall.Hello _ -> greeting();
-            case EnrolmentCall.Probe probe -> probe(probe, client);
+            case EnrolmentCall.Probe probe -> probe(probe, client, certificate);
             case EnrolmentCall.Join(var token, var machine) -> {
-                Grant grant = authority.join(token, machine);
+                Grant grant = authority.join(token, machine, certificate);
                 audit.accept(machine.role() + " " + machine.name() + " joined from " + AddressText.of(client) + " with "
                         + token);
                 yield grant;
@@ -148,6 +161,14 @@ public final class EnrolmentService implements ClientGate, AutoCloseable {
                 JoinToken token = authority.createToken(create, caller);
                 audit.accept(caller + " created " + token + " for the role " + token.role());
                 yield token;
+            }
+            case EnrolmentCall.ListHandMade _ -> {
+                var _ = administrator(certificate);
+                yield new EnrolmentCall.HandMadeClients(connected.get().stream()
+                        .filter(state::isHandMade)
+                        .map(each -> new CertificateText(each).commonName())
+                        .distinct()
+                        .toList());
             }
             case EnrolmentCall.Administer change -> {
                 String caller = administrator(certificate);
@@ -171,8 +192,9 @@ public final class EnrolmentService implements ClientGate, AutoCloseable {
     }
 
     /** A token's holder can probe only itself and the members, so that it cannot scan this member's networks. */
-    private EnrolmentCall.Probed probe(EnrolmentCall.Probe probe, InetAddress client) {
-        EnrolmentState now = authority.check(probe.token(), probe.machine());
+    private EnrolmentCall.Probed probe(
+            EnrolmentCall.Probe probe, InetAddress client, @Nullable X509Certificate certificate) {
+        EnrolmentState now = authority.check(probe.token(), probe.machine(), certificate);
         List<EnrolledMachine> members = now.members();
         boolean isMember = members.stream()
                 .anyMatch(each ->

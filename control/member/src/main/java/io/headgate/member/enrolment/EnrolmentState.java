@@ -4,12 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.headgate.pki.CertificateText;
 import io.headgate.pki.CertificateValidity;
+import io.headgate.pki.SanType;
 import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -41,8 +43,18 @@ record EnrolmentState(
      *
      * @param token the id of the token with which it joined
      * @param ca the id of the certificate's CA; empty before the first
+     * @param hosts the names and addresses in an adopted member's hand-made certificate; null for other machines
      */
-    record Entry(EnrolledMachine machine, String token, String ca, long expiresSeconds) {}
+    record Entry(
+            EnrolledMachine machine,
+            String token,
+            String ca,
+            long expiresSeconds,
+            @Nullable List<String> hosts) {
+        List<String> otherHosts() {
+            return hosts == null ? List.of() : hosts;
+        }
+    }
 
     record Token(MachineRole role, String secretHash, long expiresSeconds, int usesLeft, String creator) {}
 
@@ -61,6 +73,16 @@ record EnrolmentState(
 
     boolean isRotating() {
         return trust.authorities().size() > 1;
+    }
+
+    /** Returns whether the certificates from before {@code cluster init --adopt} are still accepted. */
+    boolean isAdopting() {
+        return isRotating() && trust.authorities().getFirst().id().equals(ClusterCa.HAND_MADE);
+    }
+
+    /** Returns whether a trusted certificate is such a one. */
+    boolean isHandMade(X509Certificate certificate) {
+        return isAdopting() && MachineRole.of(certificate) == null;
     }
 
     boolean has(EnrolledMachine machine) {
@@ -87,7 +109,11 @@ record EnrolmentState(
     /** A peer need not be known, because a member that is behind may have to learn of it from that very peer. */
     boolean admitsPeer(X509Certificate certificate) {
         MachineRole role = MachineRole.of(certificate);
-        return role != null && role.votes() && !removed.containsKey(EnrolledMachine.text(certificate.getPublicKey()));
+        if (role == null) {
+            // Until a member has read its state, only its CA file decides.
+            return isAdopting() || trust.authorities().isEmpty();
+        }
+        return role.votes() && !removed.containsKey(EnrolledMachine.text(certificate.getPublicKey()));
     }
 
     private static Token verify(JoinToken presented, @Nullable Token stored) {
@@ -133,14 +159,40 @@ record EnrolmentState(
         }
         for (Entry entry : machines.values()) {
             EnrolledMachine other = entry.machine();
-            String shared = other.equals(machine) ? null : sharedBy(machine, other);
+            String shared = isSame(machine, other) ? null : sharedBy(machine, other);
             if (shared != null) {
                 throw new EnrolmentRejected("the cluster already has the " + other.role() + " " + other.name()
                         + " with this " + shared + ". Repeat the options with which it joined, or to replace it, run"
                         + " headgate cluster remove " + other.name() + " first.");
             }
         }
-        return with(new Entry(machine, token, "", 0));
+        Entry known = machines.get(machine.name());
+        return with(new Entry(machine, token, "", 0, known == null ? null : known.hosts()));
+    }
+
+    /** A machine that rejoins may have moved, unless the store's members know it by its address. */
+    private static boolean isSame(EnrolledMachine one, EnrolledMachine other) {
+        return one.name().equals(other.name())
+                && one.publicKey().equals(other.publicKey())
+                && one.role() == other.role()
+                && (!one.role().votes()
+                        || (one.peerUrl().equals(other.peerUrl())
+                                && one.endpoint().equals(other.endpoint())));
+    }
+
+    /** Keeps the names by which the others already reach an adopted member. */
+    EnrolmentState keepingHosts(String name, X509Certificate handMade) {
+        Entry entry = required(name);
+        return entry.machine().role().votes()
+                ? with(new Entry(entry.machine(), entry.token(), entry.ca(), entry.expiresSeconds(), hostsOf(handMade)))
+                : this;
+    }
+
+    private static List<String> hostsOf(X509Certificate certificate) {
+        return Objects.requireNonNullElse(new CertificateText(certificate).sans(), List.<String>of()).stream()
+                .filter(name -> name.startsWith(SanType.DNS.prefix()) || name.startsWith(SanType.IP.prefix()))
+                .map(name -> name.substring(name.indexOf(':') + 1))
+                .toList();
     }
 
     private static @Nullable String sharedBy(EnrolledMachine one, EnrolledMachine other) {
@@ -151,6 +203,7 @@ record EnrolmentState(
             return "key";
         }
         return one.role().votes()
+                        && other.role().votes()
                         && (one.peerUrl().equals(other.peerUrl())
                                 || one.endpoint().equals(other.endpoint()))
                 ? "address"
@@ -216,12 +269,12 @@ record EnrolmentState(
     /** Records the certificate that a machine uses. The last one to leave the old CA completes a rotation. */
     EnrolmentState confirm(String name, String ca, Instant expiry) {
         Entry entry = required(name);
-        return with(new Entry(entry.machine(), entry.token(), ca, expiry.getEpochSecond()))
+        return with(new Entry(entry.machine(), entry.token(), ca, expiry.getEpochSecond(), entry.hosts()))
                 .retiringIfUnused();
     }
 
     private EnrolmentState retiringIfUnused() {
-        return isRotating() && machines.values().stream().noneMatch(this::isBehind) ? retire() : this;
+        return isRotating() && !isAdopting() && machines.values().stream().noneMatch(this::isBehind) ? retire() : this;
     }
 
     private boolean isBehind(Entry entry) {

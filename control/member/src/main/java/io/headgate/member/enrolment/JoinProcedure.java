@@ -2,7 +2,9 @@ package io.headgate.member.enrolment;
 
 import io.headgate.base.AddressText;
 import io.headgate.member.enrolment.EnrolmentCall.Greeting;
+import io.headgate.pki.CertifiedKey;
 import io.headgate.pki.JdkClientTls;
+import io.headgate.pki.PemFile;
 import io.headgate.process.BuildInfo;
 import io.headgate.replica.RunningMember;
 import java.io.IOException;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A new machine's side of a join: it verifies the cluster, checks the network, and gets its credentials. Used once. */
 public final class JoinProcedure {
@@ -26,15 +29,25 @@ public final class JoinProcedure {
     private final EnrolmentClient client;
     private final List<String> contact;
 
-    /** Verifies that the member at {@code endpoint} has the token's CA. */
-    public JoinProcedure(String endpoint, JoinToken token, EnrolledMachine machine, Consumer<String> warnings)
+    /**
+     * Verifies that the member at {@code endpoint} has the token's CA.
+     *
+     * @param handMade the certificate that the machine has used so far, if it is being adopted
+     */
+    public JoinProcedure(
+            String endpoint,
+            JoinToken token,
+            EnrolledMachine machine,
+            @Nullable CertifiedKey handMade,
+            Consumer<String> warnings)
             throws IOException {
         this.token = token;
         this.machine = machine;
         this.warnings = warnings;
         contact = List.of(endpoint);
+        PemFile ca = EnrolmentClient.pinnedCa(endpoint, token, handMade == null ? null : handMade.leaf());
         client = new EnrolmentClient(
-                JdkClientTls.trusting(List.of(EnrolmentClient.pinnedCa(endpoint, token))),
+                JdkClientTls.context(ca, handMade),
                 machine.address().isEmpty() ? null : InetAddress.ofLiteral(machine.address()));
     }
 
@@ -129,8 +142,16 @@ public final class JoinProcedure {
         if (failure != null) {
             throw blocked("this machine", List.of(failure));
         }
-        List<String> failures =
-                probe(List.of(member.endpoint()), machine.address(), ports).failures();
+        List<String> failures;
+        try {
+            failures =
+                    probe(List.of(member.endpoint()), machine.address(), ports).failures();
+        } catch (IOException e) {
+            // It may be catching up, or have been adopted without a restart.
+            warnings.accept(
+                    "the connections from the member " + member.name() + " were not checked: " + e.getMessage());
+            return false;
+        }
         if (!failures.isEmpty()) {
             throw blocked("the member " + member.name(), failures);
         }

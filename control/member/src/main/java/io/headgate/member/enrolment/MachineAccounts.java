@@ -14,6 +14,7 @@ import io.headgate.store.auth.AuthFailure;
 import io.headgate.store.auth.AuthPrincipal;
 import io.headgate.store.auth.AuthSecret;
 import io.headgate.store.auth.AuthState;
+import io.headgate.store.auth.AuthUser;
 import io.headgate.store.auth.KeyPermission;
 import java.util.List;
 import java.util.Objects;
@@ -42,6 +43,15 @@ final class MachineAccounts {
 
     /** Enables authentication. The user root has no password, and no machine can take its name. */
     void enableAuthentication(RandomGenerator random) {
+        addRoles();
+        if (!member.keyspace().auth().isEnabled()) {
+            byte[] tokenKey = new byte[32];
+            random.nextBytes(tokenKey);
+            change(new AuthChange.Enable(new AuthSecret(tokenKey)));
+        }
+    }
+
+    void addRoles() {
         addUser(AuthState.ROOT, AuthState.ROOT);
         for (AccessProfile profile : List.of(AccessProfile.NODE, AccessProfile.GUARD)) {
             change(new AuthChange.AddRole(roleOf(profile)));
@@ -54,9 +64,6 @@ final class MachineAccounts {
                 change(new AuthChange.GrantPermission(roleOf(profile), permission));
             }
         }
-        byte[] tokenKey = new byte[32];
-        random.nextBytes(tokenKey);
-        change(new AuthChange.Enable(new AuthSecret(tokenKey)));
     }
 
     private static String roleOf(@Nullable AccessProfile profile) {
@@ -69,7 +76,15 @@ final class MachineAccounts {
 
     /** Adds a machine's user, and its member as a learner that becomes a voter when it has caught up. */
     void add(EnrolledMachine machine) {
-        addUser(machine.name(), roleOf(machine.role().profile()));
+        String role = roleOf(machine.role().profile());
+        addUser(machine.name(), role);
+        // The user of an adopted machine may have had more.
+        AuthUser user = member.keyspace().auth().users().get(machine.name());
+        if (user != null) {
+            user.roles().stream()
+                    .filter(other -> !other.equals(role))
+                    .forEach(other -> change(new AuthChange.RevokeRole(machine.name(), other)));
+        }
         if (machine.role().votes() && memberOf(machine).isEmpty()) {
             await(member.change(new MembershipChange.Add(List.of(machine.peerUrl()), /* learner= */ false)));
         }
@@ -86,6 +101,7 @@ final class MachineAccounts {
 
     private Optional<MemberInfo> memberOf(EnrolledMachine machine) {
         return member.members().stream()
+                .filter(_ -> machine.role().votes())
                 .filter(info ->
                         info.name().equals(machine.name()) || info.peerUrls().contains(machine.peerUrl()))
                 .findAny();

@@ -11,7 +11,8 @@
  *       list, a renewal replaces only one file, and a stolen CA key does not open the client port.
  *   <li>The CA's key is in the store, sealed to the key of each member. A member that was down gets a new CA with the
  *       log, and neither a backup nor a removed member can read it.
- *   <li>A new CA is cross-signed by the old one, so machines can change to it in any order.
+ *   <li>A new CA is cross-signed by the old one, so machines can change to it in any order. The adoption of
+ *       a hand-made cluster is such a change, which only an operator ends, because the store cannot list its clients.
  *   <li>Each machine is a user of the store, whose roles enforce what it may write. The state is outside {@code
  *       /headgate/}, where plain nodes have no permission.
  * </ul>

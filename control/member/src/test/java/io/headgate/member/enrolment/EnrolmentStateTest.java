@@ -3,6 +3,7 @@ package io.headgate.member.enrolment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.headgate.pki.CertificateHostMatcher;
 import io.headgate.pki.CertificateIssuer;
 import io.headgate.pki.CertifiedKey;
 import java.security.GeneralSecurityException;
@@ -11,6 +12,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** The rules of enrolment, with real keys and certificates. */
@@ -45,7 +48,8 @@ final class EnrolmentStateTest {
     }
 
     private X509Certificate certificate(EnrolledMachine machine) throws GeneralSecurityException {
-        return ClusterCa.parse(ca.issue(issuer, machine, NOW, LIFETIME));
+        return ClusterCa.parse(
+                ca.issue(issuer, new EnrolmentState.Entry(machine, "", "", 0, /* hosts= */ null), NOW, LIFETIME));
     }
 
     @Test
@@ -60,8 +64,52 @@ final class EnrolmentStateTest {
         assertThat(state.admitsPeer(certificate(member))).isTrue();
         assertThat(state.admitsPeer(certificate(node))).isFalse();
         assertThat(state.remove("m").admitsPeer(certificate(member))).isFalse();
-        assertThat(certificate(node).getSubjectAlternativeNames()).isNull();
-        assertThat(certificate(node).getExtendedKeyUsage()).containsExactly("1.3.6.1.5.5.7.3.2");
+        assertThat(CertificateHostMatcher.include(certificate(member), member.address()))
+                .isTrue();
+        assertThat(CertificateHostMatcher.include(certificate(node), node.address()))
+                .isFalse();
+        assertThat(CertificateHostMatcher.include(certificate(node), node.name()))
+                .isFalse();
+    }
+
+    @Test
+    void aPlainNodeCanServeTheQueriesOfItsPeers() throws Exception {
+        String serverAuth = "1.3.6.1.5.5.7.3.1";
+        assertThat(certificate(node).getExtendedKeyUsage()).contains(serverAuth);
+        assertThat(certificate(machine("c", MachineRole.CLIENT, nodeKey)).getExtendedKeyUsage())
+                .doesNotContain(serverAuth);
+    }
+
+    @Test
+    void handMadeCertificatesCountOnlyUntilAnOperatorEndsTheAdoption() throws Exception {
+        CertificateIssuer old = CertificateIssuer.create("old", NOW, LIFETIME);
+        X509Certificate handMade = old.issue("m", List.of("m.example", "2001:db8::1"), NOW, LIFETIME)
+                .leaf();
+        var oldCa = new ClusterCa(ClusterCa.HAND_MADE, old.own().certificatesPem(), "", new TreeMap<>());
+        EnrolmentState adopting = state.withAuthorities(List.of(oldCa, ca))
+                .keepingHosts("m", handMade)
+                .confirm("m", "1", NOW)
+                .confirm("n", "1", NOW);
+
+        assertThat(adopting.admitsPeer(handMade)).isTrue();
+        assertThat(adopting.isHandMade(certificate(node))).isFalse();
+        assertThat(adopting.retire().admitsPeer(handMade)).isFalse();
+        assertThat(adopting.retire().isHandMade(handMade)).isFalse();
+        X509Certificate afterRejoin =
+                ClusterCa.parse(ca.issue(issuer, adopting.add(member, "t").required("m"), NOW, LIFETIME));
+        assertThat(List.of("m.example", "2001:db8::1", member.address()))
+                .allMatch(host -> CertificateHostMatcher.include(afterRejoin, host));
+    }
+
+    @Test
+    void onlyAPlainNodeMayRejoinFromAnotherAddress() {
+        UnaryOperator<EnrolledMachine> moved =
+                old -> new EnrolledMachine(old.name(), old.role(), "west", "192.0.2.9", 1, 2, old.publicKey());
+        assertThat(state.add(moved.apply(node), "t").required("n").machine().address())
+                .isEqualTo("192.0.2.9");
+        assertThatThrownBy(() -> state.add(moved.apply(member), "t")).hasMessageContaining("cluster remove m");
+        assertThatThrownBy(() -> state.add(machine("n", MachineRole.CLIENT, nodeKey), "t"))
+                .hasMessageContaining("with this name");
     }
 
     @Test
