@@ -12,6 +12,7 @@ import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.dns.wire.IpAddress;
 import io.headgate.fleet.NodeOverrides;
+import io.headgate.fleet.secrets.SealingKeys;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
@@ -71,6 +72,11 @@ public final class NodeConfigWatcher {
         @Override
         public List<IpAddress> addresses() {
             return now.addresses();
+        }
+
+        @Override
+        public @Nullable SealingKeys sealingKeys() {
+            return now.sealingKeys();
         }
 
         @Override
