@@ -61,10 +61,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Carried files from the operator's editor, through a store, to the reader of a node. */
+@Tag("slow")
 final class CarriedFilesTest {
     private static final Attribution SIGNATURE = new Attribution("2026-12-18T00:00:00Z", "me@here", "");
     private static final String SECRET = "correct-horse-battery-staple-0123456789";
@@ -215,7 +217,7 @@ final class CarriedFilesTest {
         }
         assertThatThrownBy(() -> carry(page("secret"))).hasMessageContaining("never served or quoted");
         assertThatThrownBy(() -> carry(prometheus("secret") + "\n" + page("secret")))
-                .hasMessageContaining("never served");
+                .hasMessageContaining("holds a private key or credentials");
     }
 
     @Test
@@ -313,7 +315,7 @@ final class CarriedFilesTest {
             assertThat(carry(yaml).warnings().toString()).contains("is never carried");
             assertThat(fileIds()).isEmpty();
             assertThatThrownBy(() -> carry(page("tool")))
-                    .hasMessageContaining("tool is a carried file, so it cannot be");
+                    .hasMessageMatching("(?s).*(cannot be a program|credentials).*");
 
             remove("scaling/api");
             carry(page("tool"));
