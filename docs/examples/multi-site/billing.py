@@ -6,7 +6,7 @@ from base64 import b64decode, b64encode
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
-SECRET = b64decode(Path("shared/billing.secret").read_text().removeprefix("whsec_"))
+SECRET = b64decode(Path("billing.secret").read_text().removeprefix("whsec_"))
 
 
 class Billing(BaseHTTPRequestHandler):

@@ -4,7 +4,7 @@ sites: # the addresses that DNS returns to clients
 listeners:
   secure: { bind: "0.0.0.0:443", protocol: https }
 dns:
-  bind: ["10.1.1.5:53"] # each node file replaces this
+  bind: [":53"] # each address of each node
   zones:
     example.com:
       name-servers: [ns1, ns2]
@@ -49,5 +49,5 @@ subscriptions:
   billing:
     topic: orders
     url: http://10.3.1.10:9100/
-    secret-files: [shared/billing.secret]
+    secret-files: [billing.secret]
     retry-schedule: [5s, 10s, 30s, 1m, 1m, 10m, 1h, 12h, 24h]

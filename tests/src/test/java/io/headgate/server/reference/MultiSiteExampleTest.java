@@ -34,23 +34,19 @@ class MultiSiteExampleTest {
     }
 
     private String copy(String name) throws IOException {
-        return Files.writeString(directory.resolve(name), example(name).replace("TOKEN_HASH", "a".repeat(64)))
-                .toString();
+        return Files.writeString(directory.resolve(name), example(name)).toString();
     }
 
     @Test
     void theFilesAreValid() throws IOException {
         headgate("certs", "init", directory.toString());
-        headgate("certs", "issue", directory.toString(), "machine", "10.0.1.5", "10.1.1.5", "10.2.1.5");
-        headgate("certs", "sealing-key", directory + "/sealing.keys");
         Files.copy(directory.resolve("ca.pem"), directory.resolve("root.pem"));
-        Files.createDirectory(directory.resolve("shared"));
-        for (String secret : List.of("shared/billing.secret", "postgres.password")) {
+        for (String secret : List.of("billing.secret", "postgres.password")) {
             Path file = Files.writeString(directory.resolve(secret), "whsec_" + "A".repeat(32));
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         }
 
-        headgate("check", copy("east-1.yaml"), copy("west-1.yaml"), copy("witness.yaml"), copy("shop.yaml"));
+        headgate("check", copy("shop.yaml"));
         headgate("drill", "check", copy("plan.yaml"));
     }
 
@@ -58,8 +54,9 @@ class MultiSiteExampleTest {
     void theGuideShowsTheFilesAsTheyAre() throws IOException {
         String guide = Files.readString(Path.of("../docs/guides/multi-site.md"));
 
-        for (String name : List.of("east-1.yaml", "shop.yaml", "plan.yaml", "unbound.conf")) {
+        for (String name : List.of("shop.yaml", "plan.yaml")) {
             assertThat(guide).contains(" " + name + "\n" + example(name) + "```");
         }
+        assertThat(guide).contains(ReferenceDeployment.SECRETS, ReferenceDeployment.GUARD);
     }
 }

@@ -194,11 +194,7 @@ public final class ReferenceCommand implements Callable<Integer> {
                 "LC_ALL=C.UTF-8",
                 "TZ=UTC",
                 "XDG_RUNTIME_DIR=/run",
-                "XDG_STATE_HOME=/var/lib/postgresql/state",
-                "HEADGATE_ENDPOINTS=10.2.1.5:2379,10.0.1.5:2379,10.1.1.5:2379",
-                "HEADGATE_CACERT=" + office + "/certs/ca.pem",
-                "HEADGATE_CERT=" + office + "/certs/office.pem",
-                "HEADGATE_KEY=" + office + "/certs/office.key");
+                "XDG_STATE_HOME=/var/lib/postgresql/state");
     }
 
     private static String quoted(List<String> words) {

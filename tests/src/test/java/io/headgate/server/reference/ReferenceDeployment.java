@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -27,6 +28,16 @@ import java.util.stream.Stream;
  */
 final class ReferenceDeployment {
     static final List<String> SITES = List.of("east", "west");
+
+    static final String SECRETS = """
+        (umask 077
+         echo "whsec_$(openssl rand -base64 32)" > billing.secret
+         openssl rand -hex 16 > postgres.password
+         openssl rand -hex 16 > shop.password)
+        """;
+    static final String GUARD = "headgate drill guard /var/lib/postgresql/east orders east --lease 15s --user postgres";
+
+    private static final Pattern JOIN = Pattern.compile("headgate cluster join \\S+ hg1-\\S+");
 
     /** The limit of every wait. It only catches hangs. */
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
@@ -65,26 +76,22 @@ final class ReferenceDeployment {
     }
 
     void start() throws Exception {
-        progress("generating certificates and secrets");
-        run("office", "./prepare");
-        progress("starting the nodes, the witness, PostgreSQL and Unbound");
-        for (String site : SiteFault.SITES) {
-            startNode(site);
-        }
-        run("east-db", "./create-database east");
-        run("west-db", "./create-database west " + databaseAddress("east"));
+        progress("creating the cluster");
+        createCluster();
+        progress("starting PostgreSQL, the applications and Unbound");
+        run("office", SECRETS);
+        String createDatabase = "cat $OFFICE/postgres.password $OFFICE/shop.password | $OFFICE/create-database ";
+        run("east-db", createDatabase + "east");
+        run("west-db", createDatabase + "west " + databaseAddress("east"));
         for (String site : SITES) {
             startBesideDatabase(site);
         }
         serve("unbound", "office", "unbound -d -c unbound.conf");
         serve("billing", "office", "/usr/bin/python3 billing.py 10.3.1.10");
         progress("applying the configuration");
-        await("both nodes", () -> Stream.of("east-1", "west-1").allMatch(admin("east", "/v1/nodes")::contains));
-        run("office", "headgate apply shop.yaml --wait 0 --timeout 1m");
-        await("the local CA", () -> admin("east", "/v1/certs/root").contains("BEGIN CERTIFICATE"));
-        run(
-                "office",
-                "headgate certs root --admin 10.0.1.5:9901 --cacert certs/ca.pem --token-file ops.token >root.pem");
+        await("both nodes", () -> Stream.of("east-1", "west-1").allMatch(output("headgate nodes")::contains));
+        run("office", "headgate apply shop.yaml --carry --wait 0 --timeout 1m");
+        await("the local CA", () -> succeeds("headgate certs root --context cluster >root.pem"));
         if (hasAgents) {
             await(
                     "east's write lease",
@@ -92,14 +99,44 @@ final class ReferenceDeployment {
         }
     }
 
+    /** Each machine starts with an empty directory, and gets nothing from another but a token. */
+    private void createCluster() throws Exception {
+        String member = joinCommand("headgate cluster init --address 10.0.1.5 --name east-1 --site east");
+        startNode("east");
+        await("the first member", () -> Files.readString(log("east-1")).contains(" store: "));
+        String witness = joinCommand("headgate cluster token create --role witness");
+        String guard = joinCommand("headgate cluster token create --role guard --uses 2");
+        String client = joinCommand("headgate cluster token create --role client");
+        run("west-1", member + " --name west-1 --site west");
+        startNode("west");
+        run("witness", witness + " --name witness --site third");
+        startNode("witness");
+        for (String site : SITES) {
+            run(site + "-db", guard + " --name " + site + "-db --site " + site);
+        }
+        run("office", client + " --name office");
+        await("three voters", () -> output("headgate store member list").split("voter", -1).length == 4);
+    }
+
+    /** Runs a command on the first member, and returns the join command that it prints, without the site. */
+    private String joinCommand(String command) throws Exception {
+        run("east-1", command);
+        return JOIN.matcher(Files.readString(log("commands")))
+                .results()
+                .toList()
+                .getLast()
+                .group();
+    }
+
     void startNode(String site) throws IOException {
-        serve(node(site), node(site), "headgate run headgate.yaml --data data --workers 1 --warm-up off");
+        serve(node(site), node(site), "headgate run headgate.yaml --workers 1 --warm-up off");
     }
 
     private void startBesideDatabase(String site) throws IOException {
-        serve(site + "-shop", site + "-db", "/usr/bin/python3 shop.py " + site + " " + databaseAddress(site));
+        String machine = site + "-db";
+        serve(site + "-shop", machine, "/usr/bin/python3 $OFFICE/shop.py " + site + " " + databaseAddress(site));
         if (hasAgents) {
-            serve(site + "-agent", site + "-db", "headgate drill guard plan.yaml orders " + site + " --user postgres");
+            serve(site + "-agent", machine, GUARD.replace("east", site));
         }
     }
 
@@ -157,12 +194,9 @@ final class ReferenceDeployment {
         return column;
     }
 
-    /** Returns the body of a response of the admin API of a site's node. */
-    String admin(String site, String path) throws IOException {
-        String header = "Authorization: Bearer "
-                + Files.readString(Path.of("ops.token")).strip();
-        String url = "https://" + nodeAddress(site) + ":9901" + path;
-        return StorePrograms.run("curl", "-fsSm20", "--cacert", "certs/ca.pem", "-H", header, url);
+    /** Returns the output of a command at the office. */
+    String output(String command) throws IOException {
+        return StorePrograms.run("sh", "-c", command);
     }
 
     /** Returns the bodies of the events that the subscriber has received. */

@@ -192,7 +192,7 @@ final class ReferenceRun {
             deployment.await(
                     "the automatic drain of east",
                     () -> deployment
-                            .admin(survivor, "/v1/get?objects=sites/east")
+                            .output("headgate get sites/east -o json")
                             .matches("(?s).*drain\\W+(true|since).*"));
         }
         progress("  " + lost + " is lost: drill disaster");
