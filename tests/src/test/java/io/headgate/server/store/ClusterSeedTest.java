@@ -92,7 +92,9 @@ final class ClusterSeedTest {
         Await.until(
                 START,
                 node::said,
-                () -> node.said().contains("ready: ") || !node.now().isAlive());
+                () -> node.said().contains("ready: ")
+                        || node.said().contains("rejected: ")
+                        || !node.now().isAlive());
         assertThat(node.said()).contains("ready: ");
         return node;
     }
@@ -255,7 +257,7 @@ final class ClusterSeedTest {
         assertThat(succeed(initLine(restore))).contains("already in a cluster");
         start("m1");
         assertThat(succeed("cluster list" + operator())).doesNotContain("m2 ");
-        assertThat(certificate(secure, root)).isEqualTo(issued);
+        awaitCertificate(secure, root, issued);
         assertPassword(web);
 
         succeed(printed.substring(printed.indexOf("cluster join"), printed.indexOf(" --site SITE")) + placeOf("m2"));
@@ -268,9 +270,14 @@ final class ClusterSeedTest {
                 StandardOpenOption.APPEND);
         start("m2");
         assertPassword(otherWeb);
+        awaitCertificate(otherSecure, root, issued);
+    }
+
+    /** A node without a local copy reads the certificates from the store while it starts to serve. */
+    private static void awaitCertificate(int port, Path root, X509Certificate expected) throws Exception {
         Await.until(
                 "the certificate",
-                () -> Attempt.at(() -> certificate(otherSecure, root)).equals(new Attempt.Made<>(issued)));
+                () -> Attempt.at(() -> certificate(port, root)).equals(new Attempt.Made<>(expected)));
     }
 
     private static Optional<Path> withMachine(Path backups, String name) throws IOException {

@@ -42,6 +42,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code headgate cluster init}: makes a machine the first member of a cluster. */
@@ -96,6 +97,10 @@ final class ClusterInitCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         DurationConverter.check(spec, "--certificate-lifetime", lifetime, ClusterAuthority.LIFETIMES);
         Path ca = adopted;
+        if (ca != null && (backup != null || sealingKeys != null)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--adopt cannot be combined with --restore or --sealing-keys");
+        }
         if (ca != null) {
             return ClusterCommand.reporting(spec, () -> AdoptionStart.run(options, ca, address, lifetime));
         }

@@ -1,6 +1,7 @@
 package io.headgate.certificates.storage;
 
 import io.headgate.base.Json;
+import io.headgate.base.PrivateFiles;
 import io.headgate.fleet.secrets.SealingKeys;
 import io.headgate.store.Bytes;
 import io.headgate.store.IsolationLevel;
@@ -28,27 +29,27 @@ public final class CertificateTransfer {
     /**
      * Seals the entries of a standalone node's directory into a store that has none, as one commit.
      *
+     * @param localCopy gets the node's copy, so that it serves them from its first request; must not exist
      * @return the number of entries
      * @throws IOException if a file cannot be used, because it may hold the only copy of a key
      */
-    public static int copy(Path directory, Store store, SealingKeys keys) throws IOException {
+    public static int copy(Path directory, Store store, SealingKeys keys, Path localCopy) throws IOException {
         if (!Files.isDirectory(directory)) {
             return 0;
         }
-        Map<String, CertificateStorage.Entry> entries =
-                new EntryFiles(directory, new EventLog(InstantSource.system())).readStrictly();
+        var events = new EventLog(InstantSource.system());
         String session = UUID.randomUUID().toString();
         long commit = System.currentTimeMillis();
+        Map<String, CertificateStorage.Entry> entries = new EntryFiles(directory, events).readStrictly();
+        entries.replaceAll((key, entry) -> new CertificateStorage.Entry(
+                Json.line(SealedEntry.of(key, entry, keys, keys.ids().getLast()).writtenBy(session, commit)),
+                /* secret= */ null));
         for (List<String> batch : StorageSession.batches(entries.keySet())) {
             boolean _ = store.run(IsolationLevel.STRICT, transaction -> {
                 for (String key : batch) {
-                    SealedEntry sealed = SealedEntry.of(
-                            key,
-                            Objects.requireNonNull(entries.get(key)),
-                            keys,
-                            keys.ids().getLast());
                     transaction.put(
-                            CertificateStoreLayout.entry(key), Bytes.of(Json.line(sealed.writtenBy(session, commit))));
+                            CertificateStoreLayout.entry(key),
+                            Bytes.of(Objects.requireNonNull(entries.get(key)).json()));
                 }
                 transaction.put(CertificateStoreLayout.session(session), Bytes.of(Json.line(commit)));
                 transaction.put(
@@ -57,6 +58,8 @@ public final class CertificateTransfer {
                 return true;
             });
         }
+        PrivateFiles.createDirectories(localCopy);
+        new EntryFiles(localCopy, events).change(entries, Set.of());
         return entries.size();
     }
 

@@ -100,7 +100,7 @@ public final class BackupSeed implements ClusterSeed {
         // The authors of a shared configuration do not decide which files a node allows, so they are only reported.
         List<ConfigProblem> errors = shared == null
                 ? List.of()
-                : new NamedPaths(shared, file, file.toString(), data)
+                : new NamedPaths(shared, file, file.toString(), data, staged.carriedFiles())
                         .errors(List.of(file.resolveSibling("shared")), List.of());
         if (!errors.isEmpty()) {
             report.add(

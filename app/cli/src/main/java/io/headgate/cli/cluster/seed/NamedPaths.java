@@ -4,6 +4,7 @@ import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.file.AllowedDirectories;
+import io.headgate.configuration.file.CarriedFiles;
 import io.headgate.configuration.file.ExposurePolicy;
 import io.headgate.configuration.read.ReferencedFiles;
 import io.headgate.configuration.yaml.ConfigProblem;
@@ -26,14 +27,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the {@code node.files} and {@code node.expose} with which a node accepts a configuration: exactly the paths
- * that it names. The reader rejects each path that is not allowed at its position, so no list of the keys that name
- * paths is needed here.
+ * that it names and does not carry. The reader rejects each path that is not allowed at its position, so no list of
+ * the keys that name paths is needed here.
  *
  * @param document the shared configuration, with the node file's overrides
  * @param file the node file
  * @param own the file name in the positions of the overrides
  */
-record NamedPaths(YamlNode.Mapping document, Path file, String own, Path data) {
+record NamedPaths(YamlNode.Mapping document, Path file, String own, Path data, CarriedFiles carried) {
     static final List<Path> ANYWHERE = List.of(Path.of("/"));
 
     /** A node file has at most 64 KiB. */
@@ -43,7 +44,8 @@ record NamedPaths(YamlNode.Mapping document, Path file, String own, Path data) {
     List<ConfigProblem> errors(@Nullable List<Path> files, List<Path> exposed) {
         ReferencedFiles confined = ReferencedFiles.beside(file, _ -> {})
                 .within(files == null ? null : new AllowedDirectories(files, own))
-                .exposing(new ExposurePolicy(new AllowedDirectories(exposed, own), List.of(data), List.of(), file));
+                .exposing(new ExposurePolicy(new AllowedDirectories(exposed, own), List.of(data), List.of(), file))
+                .carrying(carried);
         return ConfigReader.read(document, confined) instanceof ConfigResult.Invalid(var problems)
                 ? problems.stream()
                         .filter(problem -> problem.severity() == ConfigProblem.Severity.ERROR)

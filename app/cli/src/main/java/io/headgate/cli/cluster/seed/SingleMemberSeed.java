@@ -58,8 +58,8 @@ public final class SingleMemberSeed implements ClusterSeed {
                 || own.founders(node.name()).size() > 1
                 || own.files().certificate() != null) {
             throw new IOException(
-                    file + " belongs to a store that was set up by hand with TLS or several members. Choose"
-                            + " another --file and --data for a new cluster.");
+                    file + " belongs to a store that was set up by hand with TLS or several members. Adopt it"
+                            + " with --adopt, or choose another --file and --data for a new cluster.");
         }
         member = own;
         if (!Files.exists(member.directory(data).resolve(MemberFile.NAME))) {
@@ -100,7 +100,7 @@ public final class SingleMemberSeed implements ClusterSeed {
         entries.put("member", "data", directory());
         YamlNode.Mapping shared = staged.configuration(NodeContext.directoryOf(file));
         if (node.files() == null && shared != null) {
-            var paths = new NamedPaths(node.over(shared), file, file.toString(), data);
+            var paths = new NamedPaths(node.over(shared), file, file.toString(), data, staged.carriedFiles());
             // Otherwise the node would start to allow what it rejects now, such as a program.
             List<ConfigProblem> errors =
                     paths.errors(/* files= */ null, node.exposed().folders());

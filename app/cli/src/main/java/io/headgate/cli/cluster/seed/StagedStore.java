@@ -1,11 +1,16 @@
 package io.headgate.cli.cluster.seed;
 
 import io.headgate.certificates.storage.CertificateTransfer;
+import io.headgate.configuration.file.CarriedFiles;
 import io.headgate.configuration.objects.ConfigFiles;
+import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.configuration.yaml.YamlNode;
 import io.headgate.delivery.manage.SecretSealer;
 import io.headgate.delivery.manage.SubscriptionTransfer;
 import io.headgate.events.EventStoreRejection;
+import io.headgate.fleet.carry.CarriedFile;
+import io.headgate.fleet.carry.CarriedFileDirectory;
+import io.headgate.fleet.carry.CarriedFileNames;
 import io.headgate.fleet.config.ConfigEditor;
 import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.config.ConfigRevision;
@@ -42,6 +47,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -57,8 +64,10 @@ public final class StagedStore implements AutoCloseable {
     private final PrivateMember member;
     private final Store store;
     private final SealingKeys keys;
+    private final Path scratch;
 
-    private StagedStore(PrivateMember member, SealingKeys keys) {
+    private StagedStore(PrivateMember member, SealingKeys keys, Path scratch) {
+        this.scratch = scratch;
         this.member = member;
         this.keys = keys;
         store = new MemberStore(member.member(), TIMEOUT);
@@ -72,16 +81,16 @@ public final class StagedStore implements AutoCloseable {
      */
     public static NodeFileEntries create(Path directory, String name, URI peer, ClusterSeed seed, SealingKeys keys)
             throws IOException, InterruptedException {
+        Path scratch = directory.resolveSibling("");
         try (BackupRestore restore = BackupRestore.open(directory)) {
-            ClusterBootstrap founding =
-                    founding(name, peer, seed.fill(restore.keyspace(), directory.resolveSibling("")));
+            ClusterBootstrap founding = founding(name, peer, seed.fill(restore.keyspace(), scratch));
             MemberIdentity identity = founding.identity(name, List.of());
             restore.commit(identity);
             MemberFile.of(identity, founding.origin()).write(directory);
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
-        try (var staged = new StagedStore(PrivateMember.open(directory), keys)) {
+        try (var staged = new StagedStore(PrivateMember.open(directory), keys, scratch)) {
             await(staged.member().readIndex());
             // No older release will be a member, and authentication needs a current format.
             staged.store.delete(KeyRange.of(RunningMember.FORMAT_HOLD));
@@ -178,8 +187,29 @@ public final class StagedStore implements AutoCloseable {
     Set<String> missingKeys() {
         Set<String> missing = new TreeSet<>(CertificateTransfer.missingKeys(store, keys));
         missing.addAll(SubscriptionTransfer.keyIds(member));
+        carriedObjects()
+                .values()
+                .forEach(text -> CarriedFile.parse(text).map(CarriedFile::keyId).ifPresent(missing::add));
         keys.ids().forEach(missing::remove);
         return missing;
+    }
+
+    /** Returns the files of the newest revision, as a node finds them. */
+    CarriedFiles carriedFiles() {
+        return new CarriedFileDirectory(scratch, carriedObjects(), keys::privateKey, /* previous= */ null);
+    }
+
+    /** Returns the stored form of those files, by id. */
+    SortedMap<String, String> carriedObjects() {
+        var repository = new ConfigRepository(store);
+        ConfigRevision newest = repository.newest();
+        List<ConfigObjectId> ids = newest.objects().keySet().stream()
+                .filter(CarriedFileNames::isFile)
+                .map(ConfigObjectId::parse)
+                .toList();
+        SortedMap<String, String> texts = new TreeMap<>();
+        repository.texts(newest, ids).forEach((id, text) -> texts.put(id.toString(), text));
+        return texts;
     }
 
     /** Returns the newest revision of the shared configuration; null if there is none. */

@@ -1,6 +1,7 @@
 package io.headgate.cli.cluster.seed;
 
 import io.headgate.base.PrivateFiles;
+import io.headgate.base.Sha256;
 import io.headgate.certificates.storage.CertificateTransfer;
 import io.headgate.cli.ConfigCommit;
 import io.headgate.component.NodeContext;
@@ -8,11 +9,13 @@ import io.headgate.component.config.SecretFile;
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.error.ConfigRejectedException;
+import io.headgate.configuration.file.CarriedFiles;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.model.QuotaConfig;
 import io.headgate.configuration.model.SiteConfig;
 import io.headgate.configuration.objects.ConfigFiles;
+import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.configuration.objects.ConfigObjects;
 import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.configuration.yaml.EnvironmentTag;
@@ -21,7 +24,10 @@ import io.headgate.configuration.yaml.YamlNode;
 import io.headgate.fleet.StandaloneControllerHost;
 import io.headgate.fleet.config.ConfigEditor;
 import io.headgate.fleet.config.ConfigRepository;
+import io.headgate.fleet.membership.NodeRegistry;
+import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.secrets.FleetSecrets;
+import io.headgate.fleet.secrets.SealingKeys;
 import io.headgate.fleet.secrets.SecretRepository;
 import io.headgate.member.MemberFile;
 import io.headgate.member.PrivateMember;
@@ -52,8 +58,13 @@ public final class StandaloneSeed implements ClusterSeed {
     private final String name;
     private final Configuration configuration;
     private final YamlNode.Mapping shared;
+
+    /** The configuration as the node will see it: {@link #shared}, and the keys of the node file. */
+    private final YamlNode.Mapping merged;
+
     private final NodeFileEntries entries = new NodeFileEntries();
     private final List<String> taken = new ArrayList<>();
+    private final List<String> advice = new ArrayList<>();
 
     /**
      * Checks that a node of a cluster would accept the configuration, and changes nothing.
@@ -71,10 +82,10 @@ public final class StandaloneSeed implements ClusterSeed {
                 throw rejected(problems.stream().map(ConfigProblem::toString));
         };
         YamlNode.Mapping written = NamedPaths.read(file, file.toString(), EnvironmentTag.KEEP);
-        String own = file + " (node file)";
-        YamlNode.Mapping expanded = NamedPaths.read(file, own, EnvironmentTag.EXPAND);
+
+        YamlNode.Mapping expanded = NamedPaths.read(file, own(), EnvironmentTag.EXPAND);
         shared = new YamlNode.Mapping(written.at(), new LinkedHashMap<>(written.members()));
-        var merged = new YamlNode.Mapping(written.at(), new LinkedHashMap<>(written.members()));
+        merged = new YamlNode.Mapping(written.at(), new LinkedHashMap<>(written.members()));
         for (String key : LOCAL_KEYS) {
             YamlNode.Member local = shared.members().remove(key);
             if (local != null) {
@@ -91,11 +102,10 @@ public final class StandaloneSeed implements ClusterSeed {
                         .map(
                                 scalar -> scalar.at()
                                         + ": a shared configuration cannot use !env. Write the value itself, or name a file for a secret."));
-        var paths = new NamedPaths(merged, file, own, data);
+        var paths = new NamedPaths(merged, file, own(), data, CarriedFiles.NONE);
         requireNone(
                 paths.errors(NamedPaths.ANYWHERE, NamedPaths.ANYWHERE).stream().map(StandaloneSeed::withAdvice));
-        entries.putPaths("node", "files", paths.files());
-        entries.putPaths("node", "expose", paths.exposed());
+
         boolean hasState = !configuration.all(ObjectKind.ISSUERS).isEmpty()
                 || configuration.all(ObjectKind.LIMITS).stream().anyMatch(QuotaConfig.class::isInstance);
         if (hasState && !Files.isDirectory(data)) {
@@ -103,6 +113,11 @@ public final class StandaloneSeed implements ClusterSeed {
                     data + " does not exist, so the node's certificates and quota usage would be lost. Pass"
                             + " the --data of headgate run, or create the directory if the node has never run.");
         }
+    }
+
+    /** Returns the file name in the positions of the keys that stay in the node file. */
+    private String own() {
+        return file + " (node file)";
     }
 
     private static String withAdvice(ConfigProblem problem) {
@@ -158,17 +173,19 @@ public final class StandaloneSeed implements ClusterSeed {
     @Override
     public NodeFileEntries adapt(StagedStore staged) throws IOException {
         Store store = staged.store();
-        new ConfigEditor(new ConfigRepository(store), ConfigFiles.elsewhere(NodeContext.directoryOf(file)))
-                .apply(
-                        new ConfigEditor.EditRequest(
-                                ConfigObjects.split(shared),
-                                Set.of(),
-                                /* isWhole= */ true,
-                                /* base= */ null,
-                                /* force= */ false),
-                        ConfigCommit.signed("converted from " + file.getFileName()));
+        try {
+            share(staged);
+        } catch (ConfigRejectedException e) {
+            throw rejected(e.reasons().stream());
+        }
         staged.sealSubscriptions();
-        note(CertificateTransfer.copy(data.resolve("certificates"), store, staged.keys()) > 0, "managed certificates");
+        Path localCopy = data.resolve("certificates-copy");
+        // That of an earlier attempt is sealed with another key.
+        FileTrees.moveAside(localCopy);
+        note(
+                CertificateTransfer.copy(data.resolve("certificates"), store, staged.keys(), localCopy) > 0,
+                "managed certificates");
+        FileTrees.giveTo(Files.getOwner(data), localCopy);
         Optional<FleetSecrets> secrets = new SecretFile(data, _ -> {}).find();
         secrets.ifPresent(
                 found -> new SecretRepository(store).change(found.used().hex(), _ -> found));
@@ -185,6 +202,44 @@ public final class StandaloneSeed implements ClusterSeed {
         note(copyLocal("console/NAME.json", before, after), "console sessions");
         boolean _ = copyLocal("delivery/NAME", before, after);
         return entries;
+    }
+
+    /** Commits the first revision with its files, and allows the node the paths that it does not carry. */
+    private void share(StagedStore staged) {
+        Store store = staged.store();
+        // Secrets are sealed to a public key that the nodes report.
+        NodeReport report = NodeReport.starting(name, /* site= */ null, name, /* gossip= */ null)
+                .sealingWith(staged.keys());
+        store.put(report.key(), report.value());
+        // The operator has no key yet, so the first apply --carry stores the secrets again.
+        byte[] fingerprintKey = Sha256.of(SealingKeys.generate());
+        var request = new ConfigEditor.EditRequest(
+                ConfigObjects.split(shared), Set.of(), /* isWhole= */ true, /* base= */ null, /* force= */ false);
+        new ConfigEditor(new ConfigRepository(store), ConfigFiles.elsewhere(NodeContext.directoryOf(file)))
+                .apply(
+                        request.carrying(() -> fingerprintKey),
+                        ConfigCommit.signed("converted from " + file.getFileName()));
+        NodeRegistry.clear(store);
+
+        var paths = new NamedPaths(merged, file, own(), data, staged.carriedFiles());
+        List<Path> files = paths.files();
+        List<Path> exposed = paths.exposed();
+        entries.putPaths("node", "files", files);
+        entries.putPaths("node", "expose", exposed);
+        List<String> carried = staged.carriedObjects().keySet().stream()
+                .map(id -> ConfigObjectId.parse(id).name())
+                .toList();
+        if (!carried.isEmpty()) {
+            advice.add("The revision carries " + ProblemCollector.listed(carried)
+                    + ". Later changes of these files take effect only with headgate apply --carry.");
+        }
+        List<String> local = Stream.concat(files.stream().skip(1), exposed.stream())
+                .map(Path::toString)
+                .toList();
+        if (!local.isEmpty()) {
+            advice.add("Each further node needs " + ProblemCollector.listed(local)
+                    + ", listed in its node.files or node.expose as here.");
+        }
     }
 
     /** Copies a file that stays on this node to its name under the node's new identity. */
@@ -210,6 +265,7 @@ public final class StandaloneSeed implements ClusterSeed {
                 taken.isEmpty()
                         ? "Found no state of this node in " + data + "."
                         : "Took over from " + data + ": " + String.join(", ", taken) + "."));
+        lines.addAll(advice);
         YamlNode.Member listeners = shared.members().get("listeners");
         if (listeners != null && listeners.value() instanceof YamlNode.Mapping named) {
             named.members().forEach((listener, member) -> reportBind("listeners." + listener, member, lines));
