@@ -114,6 +114,9 @@ public final class StoreClientOptions {
 
     private boolean hasQueriedStatus;
 
+    /** The reason for which the renewal of the certificate was rejected, once it has been printed. */
+    private @Nullable String renewalWarning;
+
     /** Returns the options of a command that can only name a context, because its TLS options are for a node. */
     public static StoreClientOptions ofContext(CommandSpec spec, String context) {
         var options = new StoreClientOptions();
@@ -305,8 +308,15 @@ public final class StoreClientOptions {
         try {
             MachineRenewal.renewIfDue(credentials);
         } catch (EnrolmentRejected rejected) {
-            warn(String.valueOf(rejected.getMessage()));
+            renewalWarning = String.valueOf(rejected.getMessage());
+            warn(renewalWarning);
         }
+    }
+
+    /** Prints a rejection, unless the renewal of the certificate has already met it, and returns the exit code. */
+    public int failed(EnrolmentRejected rejected) {
+        String reason = String.valueOf(rejected.getMessage());
+        return reason.equals(renewalWarning) ? CommandLine.ExitCode.SOFTWARE : failed(reason);
     }
 
     private StoreConnectionSettings found() {

@@ -14,6 +14,7 @@ import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.HashMap;
@@ -161,7 +162,8 @@ final class ClusterEnrolmentTest {
             assertThat(new String(open.getInputStream().readAllBytes(), UTF_8)).contains("etcdserver");
         }
         Objects.requireNonNull(processes.get("m1")).await("audit: node n1 joined from 127.0.0.1");
-        assertThat(run("cluster list" + node).err()).contains("was removed");
+        Files.setLastModifiedTime(own.resolve("members"), FileTime.fromMillis(0));
+        assertThat(run("cluster list" + node).err()).containsOnlyOnce("was removed");
         assertThat(run("store get /headgate/test --timeout 3s" + node).err()).contains("cannot reach the store");
         assertThat(run(joinCommand("node") + place).err()).contains("was removed");
     }

@@ -1,6 +1,7 @@
 package io.headgate.cli.cluster;
 
 import io.headgate.base.AddressText;
+import io.headgate.cli.CommandError;
 import io.headgate.cli.DurationConverter;
 import io.headgate.cli.ProgressReporter;
 import io.headgate.cli.StoreClientOptions;
@@ -9,12 +10,14 @@ import io.headgate.member.enrolment.ClusterAuthority;
 import io.headgate.member.enrolment.ClusterInventory;
 import io.headgate.member.enrolment.EnrolmentCall;
 import io.headgate.member.enrolment.EnrolmentClient;
+import io.headgate.member.enrolment.EnrolmentRejected;
 import io.headgate.member.enrolment.JoinToken;
 import io.headgate.member.enrolment.MachineCredentials;
 import io.headgate.member.enrolment.MachineRenewal;
 import io.headgate.member.enrolment.MachineRole;
 import io.headgate.telemetry.TextTable;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -52,10 +55,16 @@ final class ClusterAdminCommands {
 
         @Override
         public Integer call() throws InterruptedException {
-            return ClusterCommand.reporting(spec, () -> {
+            try {
                 run();
-                return "";
-            });
+                return CommandLine.ExitCode.OK;
+            } catch (EnrolmentRejected rejected) {
+                return client.failed(rejected);
+            } catch (FileSystemException e) {
+                return CommandError.say(spec, e);
+            } catch (IOException e) {
+                return client.failed(String.valueOf(e.getMessage()));
+            }
         }
 
         MachineCredentials credentials() throws IOException {

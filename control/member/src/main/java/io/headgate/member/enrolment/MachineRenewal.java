@@ -27,9 +27,13 @@ public final class MachineRenewal implements SupervisedTask.Step {
     /** Longer than TLS needs to reload the files, so that a machine confirms only a certificate that it uses. */
     private static final Duration CONFIRMATION_DELAY = Duration.ofSeconds(2);
 
+    /** Failures for this long are logged: longer than a restart of the members, and before the metric shows them. */
+    private static final Duration QUIET_FAILURES = Duration.ofMinutes(3);
+
     private final MachineCredentials credentials;
     private final Issuer issuer;
     private boolean hasWarned;
+    private long succeededNanos = System.nanoTime();
 
     /** The source of renewals. */
     @FunctionalInterface
@@ -92,10 +96,12 @@ public final class MachineRenewal implements SupervisedTask.Step {
             Grant grant = issuer.renew(current);
             credentials.install(grant);
             hasWarned = false;
+            succeededNanos = System.nanoTime();
             return grant.chain() == null ? interval(current) : CONFIRMATION_DELAY;
         } catch (IOException | EnrolmentRejected | Unavailable e) {
             boolean isUrgent = (e instanceof EnrolmentRejected rejected && rejected.isFinal())
-                    || CertificateValidity.of(current).due().isBefore(Instant.now());
+                    || System.nanoTime() - succeededNanos > QUIET_FAILURES.toNanos()
+                    || CertificateValidity.of(current).halfway().isBefore(Instant.now());
             if (isUrgent && !hasWarned) {
                 hasWarned = true;
                 LOG.warn("Cannot renew this machine's certificate: {}", e.getMessage());
