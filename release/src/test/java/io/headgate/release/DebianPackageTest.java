@@ -3,12 +3,14 @@ package io.headgate.release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.release.OtherMachine.Running;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.Counterparts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -115,6 +117,70 @@ final class DebianPackageTest {
 
         assertThat(command.execute("--training=-1")).isEqualTo(2);
         assertThat(err.toString()).contains("--training: -1 (expected: 0 or more)");
+    }
+
+    private static String install(OtherMachine machine) throws Exception {
+        machine.run(PREPARE).ok();
+        machine.run("dpkg --install \"$1\"", machine.bring(MadePackages.get().find("*.deb")))
+                .ok();
+        machine.run("install -d -o headgate -g headgate -m 700 /var/lib/headgate")
+                .ok();
+        return machine.run("cat " + UNIT).ok();
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void rootTurnsTheServiceIntoACluster() throws Exception {
+        try (var machine = OtherMachine.start(folder)) {
+            String unit = install(machine);
+            machine.run("sed -i 's/hello from/converted/' /etc/headgate/headgate.yaml")
+                    .ok();
+            Running standalone = startService(machine, unit);
+            standalone.awaitLine("ready:");
+            String init = "headgate cluster init --address 127.0.0.1 --name m1";
+            assertThat(machine.run(init).text()).contains("systemctl stop headgate");
+            assertThat(standalone.stop()).isZero();
+
+            assertThat(machine.run(init).ok()).contains("systemctl restart headgate");
+            Running service = startService(machine, unit);
+            service.awaitLine("ready:");
+            assertThat(machine.run("headgate get").ok()).contains("converted");
+            assertThat(machine.run("find /var/lib/headgate ! -user headgate").ok())
+                    .isEmpty();
+            assertThat(service.stop()).isZero();
+        }
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void rootJoinsTheServiceToACluster() throws Exception {
+        try (var machine = OtherMachine.start(folder)) {
+            String unit = install(machine);
+            machine.run(
+                            "headgate cluster init --address 127.0.0.1 --name m1 --file /tmp/m1.yaml --data /tmp/m1 --ports 3379,3380,3381"
+                                    + " | grep -o 'hg1-[^ ]*' >/tmp/token")
+                    .ok();
+            Running first = machine.start(
+                    OtherMachine.SYSTEM,
+                    OtherMachine.ROOT,
+                    List.of("PATH=/usr/bin:/bin"),
+                    List.of("headgate", "run", "/tmp/m1.yaml", "--data", "/tmp/m1"));
+            first.awaitLine("serves the store's clients");
+
+            assertThat(machine.run("headgate cluster join 127.0.0.1:3379 - --name m2 </tmp/token")
+                            .ok())
+                    .contains("systemctl restart headgate");
+            Running service = startService(machine, unit);
+            service.awaitLine("serves the store's clients");
+            Await.until(
+                    Duration.ofMinutes(1),
+                    () -> "two voters",
+                    () -> machine.run("headgate store member list | grep -c voter")
+                            .text()
+                            .equals("2\n"));
+            assertThat(machine.run("find /var/lib/headgate ! -user headgate").ok())
+                    .isEmpty();
+        }
     }
 
     @Test
