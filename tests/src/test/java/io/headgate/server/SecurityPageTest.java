@@ -30,6 +30,17 @@ class SecurityPageTest {
             entry("Backups are configured", "NodeFileTest aSharedConfigurationCannotScheduleBackups"),
             entry("The backup directory", "NodeFileTest theBackupDirectoryIsNeverServed"),
             entry("Retention deletes", "ScheduledBackupsTest retentionDeletesOnlyItsOwnBackups"),
+            entry("Carried files have", "CarriedFilesTest aCarriedFileStaysInItsOwnNamespace"),
+            entry("Programs and kubeconfigs", "CarriedFilesTest programsAndKubeconfigsAreNeverCarried"),
+            entry("A carried secret is never", "CarriedFilesTest aLaterRevisionCannotServeQuoteOrSendASecret"),
+            entry("Carrying a secret", "CarriedFilesTest aSecretIsStoredSealedAndLeavesNothingToTestAGuessAgainst"),
+            entry(
+                    "Carried secrets do not",
+                    "CarriedFilesSystemTest filesApplyChangeAndRollBackWithTheRevisionAndSurviveARestartWithoutTheStore"),
+            entry(
+                    "An object in the store",
+                    "CarriedFilesTest anObjectInTheStoreSelectsNoFileOfTheOperatorAndGainsNoUse"),
+            entry("Only machines that serve", "EnrolmentServiceTest onlyAMachineThatServesTrafficGetsTheSealingKeys"),
             entry("Every admin API path", "ConfigApiTest whoMayNotIsToldWhatItTakesAndNothingChanges"),
             entry("Without `admin.tokens`, the", "NodeAdminTest onlyReadingIsAllowed"),
             entry("Without `admin.tokens`, web", "NodeAdminTest aHostThatIsNotLoopbackByItselfIsRefused"),
