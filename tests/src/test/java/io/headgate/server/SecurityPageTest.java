@@ -41,6 +41,7 @@ class SecurityPageTest {
                     "An object in the store",
                     "CarriedFilesTest anObjectInTheStoreSelectsNoFileOfTheOperatorAndGainsNoUse"),
             entry("Only machines that serve", "EnrolmentServiceTest onlyAMachineThatServesTrafficGetsTheSealingKeys"),
+            entry("`cluster init` rejects", "ClusterInitRejectionTest otherStoresAreRejected"),
             entry("Every admin API path", "ConfigApiTest whoMayNotIsToldWhatItTakesAndNothingChanges"),
             entry("Without `admin.tokens`, the", "NodeAdminTest onlyReadingIsAllowed"),
             entry("Without `admin.tokens`, web", "NodeAdminTest aHostThatIsNotLoopbackByItselfIsRefused"),
