@@ -119,9 +119,7 @@ final class ClusterLifecycleTest {
         runToEnd("operator", "cluster init --address 127.0.0.1 --certificate-lifetime 1m" + place("m1"));
         start("m1");
         await("m1", () -> operate("cluster list").exitCode() == 0);
-        add("member", "m2");
-        add("witness", "w1");
-        awaitVoters("m1", "m2", "w1");
+        // The node and the agent start with the founder as their only member, which is later replaced.
         add("node", "n1");
         runToEnd("guard", joinCommand("guard") + " --name guard");
         Path plan = Files.writeString(
@@ -140,10 +138,14 @@ final class ClusterLifecycleTest {
             """.formatted(directory, FreePorts.next(), FreePorts.next()));
         launch("guard", "drill guard " + plan + " orders west");
         apply("first");
+        await("n1 to serve", () -> request("n1", "/").body().equals("first"));
+        awaitGuard();
+        add("member", "m2");
+        add("witness", "w1");
+        awaitVoters("m1", "m2", "w1");
         for (String node : List.of("m2", "n1")) {
             await(node + " to publish", () -> request(node, "/events").statusCode() == 202);
         }
-        awaitGuard();
     }
 
     private void startLoad() {
@@ -188,6 +190,7 @@ final class ClusterLifecycleTest {
         add("member", "m3");
         awaitVoters("m2", "m3", "w1");
         await("m3 to serve", () -> request("m3", "/").body().equals("first"));
+        awaitGuard();
     }
 
     private void recoverFromExpiry() throws Exception {

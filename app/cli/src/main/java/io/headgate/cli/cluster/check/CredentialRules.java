@@ -141,7 +141,13 @@ final class CredentialRules {
                 .orElse(null);
         List<ClusterFinding> found = new ArrayList<>();
         inventory.machines().forEach(machine -> found.addAll(machine(machine, lifetime, cluster.now())));
-        if (inventory.authorities().size() > 1) {
+        if (inventory.acceptsHandMade()) {
+            found.add(warning(
+                    MACHINES,
+                    "machines",
+                    "hand-made certificates are still accepted",
+                    "join the remaining machines, then run headgate cluster rotate-ca --finish"));
+        } else if (inventory.authorities().size() > 1) {
             found.add(warning(
                     MACHINES,
                     "machines",
