@@ -170,6 +170,38 @@ final class ClusterEnrolmentTest {
 
     @Test
     @Tag("exhaustive")
+    void aMachineThatARotationHasLeftBehindLearnsHowToRejoin() throws Exception {
+        init();
+        String place = placeOf("n1");
+        succeed(joinCommand("node") + place);
+        String unused = joinCommand("node").split("-", -1)[2];
+        assertThat(run("cluster rotate-ca --wait 0" + operator).err()).contains("waits for", "n1");
+        Await.until(
+                () -> "the end of the rotation",
+                () -> run("cluster rotate-ca --finish" + operator).out().contains("must rejoin: n1"));
+
+        assertThat(succeed("cluster list" + operator)).contains("must rejoin").doesNotContain(unused);
+        assertThat(run("cluster check" + operator).out()).contains("from a CA that is no longer trusted");
+        String node = credentials(directory.resolve("n1/data/cluster"));
+        Await.until(() -> "the advice", () -> run("cluster list" + node).err().contains("To rejoin, run"));
+        succeed(joinCommand("node") + place.replaceAll(" --(name|site|ports) [^ ]+", ""));
+        succeed("store put /headgate/test 1" + node);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void aMemberThatWasRemovedBeforeItsFirstStartSaysSo() throws Exception {
+        init();
+        succeed(joinCommand("witness") + placeOf("w1"));
+        succeed("cluster remove w1" + operator);
+        start("w1");
+        NodeProcess removed = Objects.requireNonNull(processes.get("w1"));
+        removed.now().onExit().join();
+        assertThat(removed.said()).contains("was removed from the cluster");
+    }
+
+    @Test
+    @Tag("exhaustive")
     @Timeout(600)
     void theClusterAcceptsWritesThroughARotationOfItsCaAndTheRemovalOfAMember() throws Exception {
         init();

@@ -78,7 +78,7 @@ final class AdoptionStart {
             keep = "Keep a copy of " + node.sealingKeys() + ".\n";
         }
         contextInstaller.add(context);
-        return existing.adopt(node) + keep + "Then, with the context " + options.context()
+        return existing.adopt(node) + keep + "Then, with " + contextInstaller
                 + ", create a token for each other machine, and run"
                 + " headgate cluster join there.\nWhen all have joined and restarted, run headgate cluster rotate-ca --finish.\n";
     }

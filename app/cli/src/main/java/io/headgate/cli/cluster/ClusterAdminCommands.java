@@ -104,7 +104,7 @@ final class ClusterAdminCommands {
                             cell(each.site()),
                             cell(each.address()),
                             cell(each.ca()),
-                            cell(each.expires())));
+                            inventory.mustRejoin(each) ? "must rejoin" : cell(each.expires())));
             TextTable tokens = table("TOKEN", "ROLE", "USES", "EXPIRES", "CREATED BY");
             inventory
                     .tokens()

@@ -153,7 +153,7 @@ final class ClusterInitCommand implements Callable<Integer> {
             } else {
                 report = String.join("\n", seeded.commit(founder)) + "\n";
             }
-            return report + "Wrote " + options.file() + " and the context " + options.context() + ". Keep a copy of "
+            return report + "Wrote " + options.file() + " and " + contextInstaller + ".\nKeep a copy of "
                     + node.sealingKeys() + ".\nStart the node with:\n  " + options.startCommand()
                     + "\nWithin an hour, up to two more members can then join with:\n  "
                     + ClusterCommand.joinCommand(founder.endpoint(), token) + "\n";

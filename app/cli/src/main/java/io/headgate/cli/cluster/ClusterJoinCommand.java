@@ -1,17 +1,18 @@
 package io.headgate.cli.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.headgate.base.AddressText;
 import io.headgate.cli.CommandError;
 import io.headgate.cli.ProgressReporter;
+import io.headgate.configuration.yaml.TextFile;
 import io.headgate.member.StoreEndpoint;
 import io.headgate.member.enrolment.EnrolledMachine;
 import io.headgate.member.enrolment.JoinProcedure;
 import io.headgate.member.enrolment.JoinToken;
 import io.headgate.member.enrolment.MachineCredentials;
 import io.headgate.member.enrolment.MachineRole;
+import io.headgate.pki.CertificateText;
 import io.headgate.pki.CertifiedKey;
+import io.headgate.pki.PemFile;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
@@ -73,11 +74,21 @@ final class ClusterJoinCommand implements Callable<Integer> {
 
     private String join() throws IOException {
         var token = JoinToken.parse(
-                tokenText.equals("-") ? new String(System.in.readNBytes(MAX_TOKEN_BYTES), UTF_8) : tokenText);
+                tokenText.equals("-") ? TextFile.decode(System.in.readNBytes(MAX_TOKEN_BYTES)) : tokenText);
         MachineRole role = Objects.requireNonNullElse(expectedRole, token.role());
         if (!role.votes() && !role.serves()) {
             var installer = new ContextInstaller(options.context());
             MachineCredentials credentials = installer.credentials();
+            String holder = credentials.isInstalled()
+                    ? new CertificateText(PemFile.read(credentials.certificate())
+                                    .certificates()
+                                    .getFirst())
+                            .commonName()
+                    : options.name();
+            if (!holder.equals(options.name())) {
+                throw new IOException("the context " + options.context() + " belongs to the machine " + holder
+                        + ". To rejoin as that, pass --name " + holder + ". Otherwise choose another --context.");
+            }
             String joined = enrol(
                     token,
                     options.machine(options.name(), role, "", credentials),
@@ -85,7 +96,7 @@ final class ClusterJoinCommand implements Callable<Integer> {
                     List.of(),
                     /* handMade= */ null);
             installer.add(credentials);
-            return joined + "Commands use it through the context " + options.context() + ".\n";
+            return joined + "Commands use it through " + installer + ".\n";
         }
         ExistingNode existing = ExistingNode.read(options.file());
         if (existing != null && existing.role() != role) {

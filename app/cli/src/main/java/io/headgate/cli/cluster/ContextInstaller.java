@@ -36,6 +36,11 @@ final class ContextInstaller {
         return credentials;
     }
 
+    @Override
+    public String toString() {
+        return "the context " + context + " in " + ContextCommand.own().file();
+    }
+
     void add(MachineCredentials credentials) throws IOException {
         ContextCommand.own()
                 .add(

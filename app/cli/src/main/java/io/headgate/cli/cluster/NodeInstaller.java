@@ -27,8 +27,10 @@ final class NodeInstaller {
     MachineCredentials credentials() throws IOException {
         MachineCredentials credentials = options.credentials();
         if (hasOtherFile()) {
-            throw new IOException(options.file() + " exists, and is not this node's. A node with its own configuration"
-                    + " or store, or one that uses etcd, cannot join. Choose another --file.");
+            throw new IOException(
+                    options.file() + " exists, and is not a node file whose certificate can be read. To join as a"
+                            + " new machine, move it aside or choose another --file. If the machine has lost its data, first run"
+                            + " headgate cluster remove with its name.");
         }
         if (Files.exists(options.data().resolve("store")) && !credentials.isInstalled()) {
             throw new IOException(options.data() + " contains a store that was set up by hand. Choose another --data.");

@@ -82,7 +82,8 @@ public final class HandoverCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw new IOException(
                     "cannot reach process " + process + " at " + desk + ": " + e.getMessage()
-                            + ". The process must be a headgate run or store serve that is ready.",
+                            + ". The process must be a headgate run or store serve that is ready. A witness has no"
+                            + " handover; restart it instead.",
                     e);
         }
     }

@@ -6,7 +6,10 @@ import static java.util.Map.entry;
 import io.headgate.configuration.read.BoundAddresses;
 import io.headgate.member.StoreMember;
 import io.headgate.member.StoreText;
+import io.headgate.member.enrolment.EnrolmentRejected;
 import io.headgate.member.enrolment.EnrolmentService;
+import io.headgate.member.enrolment.MachineCredentials;
+import io.headgate.member.enrolment.MachineRenewal;
 import io.headgate.store.MemberStatus;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
@@ -59,7 +62,7 @@ public final class EmbeddedMember implements AutoCloseable {
         if (hasEnded()) {
             return;
         }
-        StoreMember opened = its.start(name, data, this::end);
+        StoreMember opened = start();
         member = opened;
         EnrolmentService enrolment = opened.enrolment();
         if (enrolment != null) {
@@ -73,6 +76,25 @@ public final class EmbeddedMember implements AutoCloseable {
                 fields(entry("member", name)));
         opened.scheduleBackups(its.backups(), data, events);
         var _ = opened.member().removed().thenRun(() -> end("it was removed from its cluster"));
+    }
+
+    private StoreMember start() throws IOException {
+        try {
+            return its.start(name, data, this::end);
+        } catch (IOException e) {
+            // Members only close the connections of a removed or expired machine. A renewal gets the reason.
+            MachineCredentials credentials = MachineCredentials.of(its.files().certificate());
+            if (credentials != null && its.join() != null) {
+                try {
+                    MachineRenewal.renewNow(credentials);
+                } catch (EnrolmentRejected rejected) {
+                    throw new IOException(rejected.getMessage(), e);
+                } catch (IOException unreachable) {
+                    e.addSuppressed(unreachable);
+                }
+            }
+            throw e;
+        }
     }
 
     /** Closes it, so that another process can open it. If it leads, another member does first. */

@@ -213,11 +213,16 @@ public final class ClusterAuthority {
             throw new EnrolmentRejected(
                     "a token needs a --ttl of " + TOKEN_TTLS + ", and --uses of 1.." + MAX_TOKEN_USES);
         }
-        var token = JoinToken.generate(
-                call.role(), ClusterCa.pin(repository.newest().newestCa().certificate()), random);
+        ClusterCa ca = repository.newest().newestCa();
+        var token = JoinToken.generate(call.role(), ClusterCa.pin(ca.certificate()), random);
         Instant now = Instant.now();
         var stored = new EnrolmentState.Token(
-                call.role(), token.secretHash(), now.getEpochSecond() + call.ttlSeconds(), call.uses(), creator);
+                call.role(),
+                token.secretHash(),
+                now.getEpochSecond() + call.ttlSeconds(),
+                call.uses(),
+                creator,
+                ca.id());
         repository.update(state -> state.withToken(token.id(), stored, now));
         return token;
     }

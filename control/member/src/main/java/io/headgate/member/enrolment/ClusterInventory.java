@@ -44,6 +44,11 @@ public record ClusterInventory(List<MachineItem> machines, List<TokenItem> token
         return Instant.ofEpochSecond(seconds).toString();
     }
 
+    /** Returns whether a rotation has ended without a machine. */
+    public boolean mustRejoin(MachineItem machine) {
+        return !machine.ca().isEmpty() && !authorities.contains(machine.ca());
+    }
+
     /** Returns whether hand-made certificates are still accepted. */
     public boolean acceptsHandMade() {
         return authorities.contains(ClusterCa.HAND_MADE);

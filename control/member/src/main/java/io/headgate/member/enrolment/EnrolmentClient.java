@@ -6,6 +6,7 @@ import io.headgate.base.AddressText;
 import io.headgate.base.Json;
 import io.headgate.etcd.ClientGate;
 import io.headgate.member.enrolment.EnrolmentCall.Greeting;
+import io.headgate.pki.CertificateText;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.pki.ConnectionFailure;
 import io.headgate.pki.JdkClientTls;
@@ -14,11 +15,13 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -43,9 +46,13 @@ public final class EnrolmentClient {
     /** The address to connect from; null for any. */
     private final @Nullable InetAddress source;
 
-    EnrolmentClient(SSLContext tls, @Nullable InetAddress source) {
+    /** The certificate of an enrolled machine; null for any other client. */
+    private final @Nullable X509Certificate own;
+
+    EnrolmentClient(SSLContext tls, @Nullable InetAddress source, @Nullable X509Certificate own) {
         this.tls = tls;
         this.source = source;
+        this.own = own;
     }
 
     /** Returns a client that presents a machine's certificate, or throws if that has expired. */
@@ -53,20 +60,23 @@ public final class EnrolmentClient {
         CertifiedKey own = credentials.read();
         Instant expiry = own.leaf().getNotAfter().toInstant();
         if (expiry.isBefore(Instant.now())) {
-            throw new EnrolmentRejected(
-                    credentials.certificate() + " expired at " + expiry + ". To rejoin, run"
-                            + " headgate cluster token create --role " + MachineRole.of(own.leaf())
-                            + " elsewhere, then headgate cluster join here, with the same --file and --data, or --name and --context.");
+            throw mustRejoin(credentials.certificate() + " expired at " + expiry, own.leaf());
         }
-        return new EnrolmentClient(JdkClientTls.context(PemFile.read(credentials.authorities()), own), null);
+        return new EnrolmentClient(
+                JdkClientTls.context(PemFile.read(credentials.authorities()), own), /* source= */ null, own.leaf());
     }
 
-    /**
-     * Returns the CA that a token pins. The server is not verified for this, and gets nothing but the greeting.
-     *
-     * @param handMade the certificate of a machine that is to be adopted, which the cluster must accept
-     */
-    static PemFile pinnedCa(String endpoint, JoinToken token, @Nullable X509Certificate handMade) throws IOException {
+    private static EnrolmentRejected mustRejoin(String reason, X509Certificate own) {
+        MachineRole role = MachineRole.of(own);
+        String same = role == MachineRole.CLIENT || role == MachineRole.GUARD
+                ? "--name " + new CertificateText(own).commonName() + " and the same --context"
+                : "the same --file and --data";
+        return new EnrolmentRejected(reason + ". To rejoin, run headgate cluster token create --role " + role
+                + " elsewhere, then headgate cluster join here, with " + same + ".");
+    }
+
+    /** Returns the greeting of a server that is not verified, and that gets nothing else. */
+    static Greeting greetUnverified(String endpoint) throws IOException {
         SSLContext unverified;
         try {
             unverified = SSLContext.getInstance("TLS");
@@ -74,26 +84,15 @@ public final class EnrolmentClient {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK has TLS", e);
         }
-        Greeting greeting;
         try {
-            greeting = new EnrolmentClient(unverified, null).call(List.of(endpoint), new EnrolmentCall.Hello());
+            return new EnrolmentClient(unverified, /* source= */ null, /* own= */ null)
+                    .call(List.of(endpoint), new EnrolmentCall.Hello());
         } catch (IOException e) {
             throw new IOException(
                     e.getMessage() + ". Name the client port of a running member of a cluster that"
                             + " headgate cluster init created, or adopted before its last restart; etcd has no join.",
                     e);
         }
-        if (handMade != null && greeting.authorities().stream().noneMatch(pem -> ClusterCa.hasSigned(pem, handMade))) {
-            throw new EnrolmentRejected(
-                    endpoint + " does not accept the certificate in this node file. The file belongs to"
-                            + " another store, or the adoption has ended. To join as a new machine, move the file aside.");
-        }
-        return greeting.authorities().stream()
-                .filter(pem -> ClusterCa.pin(pem).equals(token.pin()))
-                .map(pem -> new PemFile(Path.of("the cluster's CA"), pem))
-                .findAny()
-                .orElseThrow(() -> new EnrolmentRejected(endpoint + " does not have the token's CA, so the token was"
-                        + " not sent. It is for another cluster, or from before a rotation of the CA."));
     }
 
     /**
@@ -103,6 +102,7 @@ public final class EnrolmentClient {
      */
     public <R> R call(List<String> endpoints, EnrolmentCall<R> call) throws IOException {
         List<String> failures = new ArrayList<>();
+        List<String> refusing = new ArrayList<>();
         for (String endpoint : endpoints) {
             try {
                 String[] response =
@@ -116,11 +116,29 @@ public final class EnrolmentClient {
                 }
             } catch (EOFException _) {
                 failures.add(endpoint + ": the server closed the connection");
+                refusing.add(endpoint);
             } catch (IOException e) {
                 failures.add(endpoint + ": " + ConnectionFailure.words(e));
+                if (!(e instanceof SocketTimeoutException
+                        || e instanceof ConnectException
+                        || e instanceof NoRouteToHostException)) {
+                    refusing.add(endpoint);
+                }
             }
         }
+        if (own != null && !refusing.isEmpty() && hasOtherCa(refusing.getFirst(), own)) {
+            throw mustRejoin(refusing.getFirst() + " no longer trusts the CA of this machine's certificate", own);
+        }
         throw new IOException(String.join("; ", failures));
+    }
+
+    /** Returns whether a rotation has left a certificate behind. The response is not verified, and only explains. */
+    private static boolean hasOtherCa(String endpoint, X509Certificate own) {
+        try {
+            return greetUnverified(endpoint).authorities().stream().noneMatch(pem -> ClusterCa.hasSigned(pem, own));
+        } catch (IOException | IllegalArgumentException _) {
+            return false;
+        }
     }
 
     private static <R> R decode(String json, EnrolmentCall<R> call) throws IOException {

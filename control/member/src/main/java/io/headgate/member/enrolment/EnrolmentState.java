@@ -56,7 +56,14 @@ record EnrolmentState(
         }
     }
 
-    record Token(MachineRole role, String secretHash, long expiresSeconds, int usesLeft, String creator) {}
+    /** @param ca the id of the CA that it pins; null if that is not known */
+    record Token(
+            MachineRole role,
+            String secretHash,
+            long expiresSeconds,
+            int usesLeft,
+            String creator,
+            @Nullable String ca) {}
 
     EnrolmentState {
         machines = Collections.unmodifiableSortedMap(new TreeMap<>(machines));
@@ -147,7 +154,12 @@ record EnrolmentState(
             throw unusable(presented, "is used up");
         }
         var used = new Token(
-                token.role(), token.secretHash(), token.expiresSeconds(), token.usesLeft() - 1, token.creator());
+                token.role(),
+                token.secretHash(),
+                token.expiresSeconds(),
+                token.usesLeft() - 1,
+                token.creator(),
+                token.ca());
         return add(machine, presented.id()).withToken(presented.id(), used, now);
     }
 
@@ -281,7 +293,10 @@ record EnrolmentState(
         return !entry.ca().equals(newestCa().id());
     }
 
-    /** Stops trusting the old CA. Machines that still use it must rejoin, which the store's members must not need. */
+    /**
+     * Stops trusting the old CA, and revokes the tokens that pin it. Machines that still use it must rejoin, which the
+     * store's members must not need.
+     */
     EnrolmentState retire() {
         for (Entry entry : machines.values()) {
             if (isRotating() && entry.machine().role().votes() && isBehind(entry)) {
@@ -290,7 +305,10 @@ record EnrolmentState(
             }
         }
         ClusterCa ca = newestCa();
-        return withAuthorities(List.of(new ClusterCa(ca.id(), ca.certificate(), "", ca.sealedKeys())));
+        var usable = new TreeMap<>(tokens);
+        usable.values().removeIf(token -> isRotating() && !ca.id().equals(token.ca()));
+        return new EnrolmentState(trust, machines, usable, removed)
+                .withAuthorities(List.of(new ClusterCa(ca.id(), ca.certificate(), "", ca.sealedKeys())));
     }
 
     /** A certificate is renewed with three fifths of its time left, so that a machine may be off for that long. */

@@ -10,8 +10,10 @@ import io.headgate.replica.RunningMember;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,10 +47,26 @@ public final class JoinProcedure {
         this.machine = machine;
         this.warnings = warnings;
         contact = List.of(endpoint);
-        PemFile ca = EnrolmentClient.pinnedCa(endpoint, token, handMade == null ? null : handMade.leaf());
+        Instant sent = Instant.now();
+        Greeting greeting = EnrolmentClient.greetUnverified(endpoint);
+        if (handMade != null
+                && greeting.authorities().stream().noneMatch(pem -> ClusterCa.hasSigned(pem, handMade.leaf()))) {
+            throw new EnrolmentRejected(
+                    endpoint + " does not accept the certificate in this node file. The file belongs to"
+                            + " another store, or the adoption has ended. To join as a new machine, move the file aside.");
+        }
+        PemFile ca = greeting.authorities().stream()
+                .filter(pem -> ClusterCa.pin(pem).equals(token.pin()))
+                .map(pem -> new PemFile(Path.of("the cluster's CA"), pem))
+                .findAny()
+                .orElseThrow(() -> new EnrolmentRejected(endpoint + " does not have the token's CA, so the token was"
+                        + " not sent. It is for another cluster, or from before a rotation of the CA."));
+        // With a wrong clock, the verified connections would only fail in their handshakes.
+        checkClock(sent, Instant.ofEpochMilli(greeting.timeMillis()), Instant.now());
         client = new EnrolmentClient(
                 JdkClientTls.context(ca, handMade),
-                machine.address().isEmpty() ? null : InetAddress.ofLiteral(machine.address()));
+                machine.address().isEmpty() ? null : InetAddress.ofLiteral(machine.address()),
+                /* own= */ null);
     }
 
     /**
@@ -57,7 +75,7 @@ public final class JoinProcedure {
      * @param ports those at which the members must reach this machine; they must be free
      */
     public void run(MachineCredentials credentials, List<Integer> ports) throws IOException {
-        checkClockAndVersion();
+        checkVersion();
         List<ServerSocket> listeners = new ArrayList<>();
         List<String> reachable = new ArrayList<>();
         try {
@@ -90,19 +108,20 @@ public final class JoinProcedure {
         }
     }
 
-    private void checkClockAndVersion() throws IOException {
-        Instant sent = Instant.now();
+    static void checkClock(Instant sent, Instant theirs, Instant received) {
+        if (theirs.isBefore(sent.minus(MAX_CLOCK_SKEW)) || theirs.isAfter(received.plus(MAX_CLOCK_SKEW))) {
+            throw new EnrolmentRejected("this machine's clock shows " + sent.truncatedTo(ChronoUnit.SECONDS)
+                    + ", and the member's " + theirs.truncatedTo(ChronoUnit.SECONDS) + ". Synchronise them to within "
+                    + MAX_CLOCK_SKEW.toSeconds() + " seconds.");
+        }
+    }
+
+    private void checkVersion() throws IOException {
         Greeting greeting;
         try {
             greeting = client.call(contact, new EnrolmentCall.Hello());
         } catch (IOException e) {
-            throw new IOException(e.getMessage() + ". Use the member's IP address, and check this machine's clock.", e);
-        }
-        Instant theirs = Instant.ofEpochMilli(greeting.timeMillis());
-        if (theirs.isBefore(sent.minus(MAX_CLOCK_SKEW))
-                || theirs.isAfter(Instant.now().plus(MAX_CLOCK_SKEW))) {
-            throw new EnrolmentRejected("this machine's clock shows " + sent + ", and the member's " + theirs
-                    + ". Synchronise them to within " + MAX_CLOCK_SKEW.toSeconds() + " seconds.");
+            throw new IOException(e.getMessage() + ". Use the address that headgate cluster token create prints.", e);
         }
         Optional<String> tooOld = RunningMember.cannotJoin(greeting.format());
         if (tooOld.isPresent()) {

@@ -33,6 +33,7 @@ public final class MachineRenewal implements SupervisedTask.Step {
     private final MachineCredentials credentials;
     private final Issuer issuer;
     private boolean hasWarned;
+    private boolean wasRejected;
     private long succeededNanos = System.nanoTime();
 
     /** The source of renewals. */
@@ -96,14 +97,16 @@ public final class MachineRenewal implements SupervisedTask.Step {
             Grant grant = issuer.renew(current);
             credentials.install(grant);
             hasWarned = false;
+            wasRejected = false;
             succeededNanos = System.nanoTime();
             return grant.chain() == null ? interval(current) : CONFIRMATION_DELAY;
         } catch (IOException | EnrolmentRejected | Unavailable e) {
-            boolean isUrgent = (e instanceof EnrolmentRejected rejected && rejected.isFinal())
-                    || System.nanoTime() - succeededNanos > QUIET_FAILURES.toNanos()
+            boolean isRejected = e instanceof EnrolmentRejected rejected && rejected.isFinal();
+            boolean isUrgent = System.nanoTime() - succeededNanos > QUIET_FAILURES.toNanos()
                     || CertificateValidity.of(current).halfway().isBefore(Instant.now());
-            if (isUrgent && !hasWarned) {
+            if (isRejected ? !wasRejected : isUrgent && !hasWarned) {
                 hasWarned = true;
+                wasRejected |= isRejected;
                 LOG.warn("Cannot renew this machine's certificate: {}", e.getMessage());
             }
             return interval(current).dividedBy(4);

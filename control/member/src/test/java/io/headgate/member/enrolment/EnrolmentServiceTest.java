@@ -2,6 +2,7 @@ package io.headgate.member.enrolment;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.headgate.store.EphemeralMember;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -77,6 +79,17 @@ final class EnrolmentServiceTest {
                 .startsWith("rejected");
         assertThat(respond(new EnrolmentCall.Probe(token, node, "127.0.0.1", List.of(1, 2, 3, 4)).encode()))
                 .startsWith("rejected");
+    }
+
+    @Test
+    void aJoinToleratesASlowResponseButNotAWrongClock() {
+        Instant sent = Instant.parse("2030-01-01T00:00:00Z");
+        Instant received = sent.plusSeconds(20);
+        JoinProcedure.checkClock(sent, received.plusSeconds(5), received);
+        for (Instant theirs : List.of(sent.minusSeconds(6), received.plusSeconds(6))) {
+            assertThatThrownBy(() -> JoinProcedure.checkClock(sent, theirs, received))
+                    .hasMessageContainingAll(sent.toString(), theirs.toString());
+        }
     }
 
     @Test

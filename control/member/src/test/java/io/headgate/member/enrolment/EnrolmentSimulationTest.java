@@ -85,7 +85,13 @@ final class EnrolmentSimulationTest {
             expiries.put(token, now.plusSeconds(60));
             state = state.withToken(
                     token.id(),
-                    new EnrolmentState.Token(token.role(), token.secretHash(), now.getEpochSecond() + 60, 2, "ops"),
+                    new EnrolmentState.Token(
+                            token.role(),
+                            token.secretHash(),
+                            now.getEpochSecond() + 60,
+                            2,
+                            "ops",
+                            state.newestCa().id()),
                     now);
         }
 
@@ -140,10 +146,11 @@ final class EnrolmentSimulationTest {
             } catch (EnrolmentRejected _) {
                 continue; // The state is unchanged.
             }
-            assertThat(history.held.values())
-                    .isSubsetOf(history.state.trust().authorities().stream()
-                            .map(ClusterCa::id)
-                            .toList());
+            List<String> trusted = history.state.trust().authorities().stream()
+                    .map(ClusterCa::id)
+                    .toList();
+            assertThat(history.held.values()).isSubsetOf(trusted);
+            assertThat(history.state.tokens().values()).allMatch(token -> trusted.contains(token.ca()));
         }
     }
 }

@@ -124,7 +124,7 @@ final class EnrolmentStateTest {
         var token = JoinToken.generate(MachineRole.NODE, ClusterCa.pin(ca.certificate()), new Random(1));
         EnrolmentState open = state.withToken(
                 token.id(),
-                new EnrolmentState.Token(MachineRole.NODE, token.secretHash(), NOW.getEpochSecond() + 1, 1, "m"),
+                new EnrolmentState.Token(MachineRole.NODE, token.secretHash(), NOW.getEpochSecond() + 1, 1, "m", "1"),
                 NOW);
         EnrolledMachine next = machine("next", MachineRole.NODE, key());
         var guessed = new JoinToken(token.role(), token.id(), "0".repeat(32), token.pin());

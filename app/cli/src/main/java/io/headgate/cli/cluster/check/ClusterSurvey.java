@@ -132,7 +132,7 @@ final class ClusterSurvey implements AutoCloseable {
                 .orElseGet(() -> Gathered.failed(endpoints(member)
                         .map(endpoint -> endpoint + ": " + failure(Objects.requireNonNull(responses.get(endpoint))))
                         .findFirst()
-                        .orElse("it has never started")));
+                        .orElse("it has never started at " + host)));
         return new StoreMemberView(name(member), host, member.getIsLearner(), state);
     }
 

@@ -140,7 +140,20 @@ final class CredentialRules {
                 .min(Comparator.naturalOrder())
                 .orElse(null);
         List<ClusterFinding> found = new ArrayList<>();
-        inventory.machines().forEach(machine -> found.addAll(machine(machine, lifetime, cluster.now())));
+        for (MachineItem machine : inventory.machines()) {
+            found.addAll(
+                    inventory.mustRejoin(machine)
+                            ? List.of(new ClusterFinding(
+                                    MACHINES,
+                                    machine.role().equals(MachineRole.CLIENT.toString())
+                                            ? Level.WARNING
+                                            : Level.CRITICAL,
+                                    "machines." + machine.name(),
+                                    "its certificate is from a CA that is no longer trusted",
+                                    "repeat its join with a new token, or run headgate cluster remove "
+                                            + machine.name()))
+                            : machine(machine, lifetime, cluster.now()));
+        }
         if (inventory.acceptsHandMade()) {
             found.add(warning(
                     MACHINES,

@@ -62,7 +62,7 @@ final class QuorumRules {
                         "reports " + String.join("; ", state.errors()),
                         "see headgate store status, and the member's log"));
             }
-            if (member.isLearner()) {
+            if (member.isLearner() && state != null) {
                 found.add(warning(
                         "members",
                         member.subject(),
