@@ -6,6 +6,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.headgate.etcd.auth.EtcdCaller;
+import io.headgate.store.ChangeRefused;
 import io.headgate.store.RefusedException;
 import io.headgate.store.Unavailable;
 import java.util.concurrent.CompletableFuture;
@@ -106,6 +107,7 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
                 EtcdError.OLD_FORMAT
                         .exception(String.valueOf(unavailable.getMessage()))
                         .getStatus();
+            case ChangeRefused refused -> Status.FAILED_PRECONDITION.withDescription(refused.getMessage());
             case Unavailable unavailable -> EtcdError.of(unavailable).status();
             case null -> Status.INTERNAL.withDescription("no response");
             default -> Status.INTERNAL.withDescription(cause.toString()).withCause(cause);

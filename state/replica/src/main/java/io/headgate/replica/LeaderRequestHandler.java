@@ -26,8 +26,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +56,7 @@ final class LeaderRequestHandler {
     private final RequestTags tags;
     private final Consumer<PaxosInput> consensus;
     private final Consumer<MemberDirectoryEntry> directory;
+    private final LongPredicate isAlive;
     private LeaseClock leases = new LeaseClock();
 
     /** The requests that wait for a quorum to confirm this member's leadership, by tag. */
@@ -115,8 +119,14 @@ final class LeaderRequestHandler {
      *
      * @param consensus receives inputs for Paxos
      * @param directory proposes an entry for the replicated member directory
+     * @param isAlive whether a member has been heard recently
      */
-    LeaderRequestHandler(RequestTags tags, Consumer<PaxosInput> consensus, Consumer<MemberDirectoryEntry> directory) {
+    LeaderRequestHandler(
+            RequestTags tags,
+            Consumer<PaxosInput> consensus,
+            Consumer<MemberDirectoryEntry> directory,
+            LongPredicate isAlive) {
+        this.isAlive = isAlive;
         this.tags = tags;
         this.consensus = consensus;
         this.directory = directory;
@@ -230,9 +240,9 @@ final class LeaderRequestHandler {
                 if (!now.contains(member)) {
                     responder.accept(unknown(member));
                 } else if (now.isVoter(member) && now.voters().size() == 1) {
-                    responder.accept(refused(ChangeRefused.Reason.LAST_VOTER, "member " + member));
+                    responder.accept(refused(ChangeRefused.Reason.LAST_VOTER, "the last voter cannot be removed"));
                 } else {
-                    propose(new Change(change, now.without(member, without(now.quorums(), member)), responder));
+                    remove(state, new Change(change, now.without(member, without(now.quorums(), member)), responder));
                 }
             }
             case MembershipChange.Promote(var member) -> {
@@ -258,6 +268,33 @@ final class LeaderRequestHandler {
                 }
             }
         }
+    }
+
+    /** A membership counts as soon as it is proposed, so one without a running quorum could not even be undone. */
+    private void remove(AppliedState state, Change change) {
+        Membership next = change.next.membership();
+        Set<Long> alive = next.voters().stream().filter(isAlive::test).collect(Collectors.toSet());
+        if (next.voters().equals(state.membership().voters())
+                || (next.quorums().elects(alive, next.voters())
+                        && next.quorums().decides(alive, next.voters()))) {
+            propose(change);
+            return;
+        }
+        String silent = next.voters().stream()
+                .filter(voter -> !alive.contains(voter))
+                .map(voter -> nameOf(state, voter))
+                .collect(Collectors.joining(", "));
+        change.responder.accept(refused(
+                ChangeRefused.Reason.LAST_VOTER,
+                "the removal would leave no quorum, because there is no response from " + silent
+                        + ". Start or remove those members first."));
+    }
+
+    private static String nameOf(AppliedState state, long member) {
+        MemberDirectoryEntry known = state.directory().get(member);
+        return known == null || known.member().name().isEmpty()
+                ? Long.toHexString(member)
+                : known.member().name();
     }
 
     /** Returns whether the state reflects a change. False for an update, which {@link #announced} completes. */

@@ -115,6 +115,10 @@ final class PeerTracker {
         }
     }
 
+    boolean isAlive(long member) {
+        return routes.isAlive(member, environment.nanoTime());
+    }
+
     /** Sends a message, which may be lost, directly or through a relay. */
     void send(long to, PeerMessage message) {
         routes.relayFor(to, environment.nanoTime())

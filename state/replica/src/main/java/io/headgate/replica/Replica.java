@@ -230,7 +230,7 @@ final class Replica {
                 environment,
                 input -> inputs.add(input),
                 peers::send);
-        leaderRequests = new LeaderRequestHandler(tags, this::input, this::announce);
+        leaderRequests = new LeaderRequestHandler(tags, this::input, this::announce, peers::isAlive);
         applier = new EntryApplier(state, queue, batches, environment, new AppliedEntries());
         var links = new StatePersistence.Links(
                 queue, storage, counters, this::input, this::sendSoon, applier::chosenSlot, this::stateReplaced);

@@ -80,6 +80,24 @@ final class RestartedMemberTest {
     }
 
     @Test
+    void aRunningVoterIsNotRemovedWhileTheQuorumDependsOnIt() {
+        cluster.pass(5_000, one, two);
+
+        for (long running : List.of(1L, 2L)) {
+            CompletableFuture<Long> removal =
+                    two.replica().requestFromLeader(new RequestBody.Change(new MembershipChange.Remove(running)));
+            cluster.pass(50, one, two);
+            assertThat(removal.exceptionNow()).hasMessageContaining("would leave no quorum");
+        }
+        CompletableFuture<Long> removal =
+                two.replica().requestFromLeader(new RequestBody.Change(new MembershipChange.Remove(3)));
+        cluster.pass(50, one, two);
+
+        assertThat(removal).isCompleted();
+        assertThat(one.replica().members()).extracting(MemberInfo::id).containsExactly(1L, 2L);
+    }
+
+    @Test
     void aMemberThatPublishesItsClientUrlDoesNotUndoAnUpdateOfItsPeerUrl() {
         List<String> moved = List.of("manual://moved");
         CompletableFuture<Long> update =

@@ -88,6 +88,11 @@ public final class PeerRoutes {
         return hearing.getOrDefault(member, Set.of()).contains(self);
     }
 
+    /** Returns whether a member's message has arrived recently, directly or through a relay. */
+    public boolean isAlive(long member, long nowNanos) {
+        return member == self || isRecent(heardNanos, member, nowNanos) || isRecent(relayedNanos, member, nowNanos);
+    }
+
     /** Returns the relay for a message, or empty to send it directly: the link works, or no relay is known. */
     public Optional<Long> relayFor(long to, long nowNanos) {
         if (isRecent(heardNanos, to, nowNanos) && !isRecent(relayedNanos, to, nowNanos)) {
