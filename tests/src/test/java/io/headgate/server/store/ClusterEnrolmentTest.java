@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -128,7 +129,9 @@ final class ClusterEnrolmentTest {
         succeed(join + place);
         succeed(join + place);
         assertThat(run(join + placeOf("x4")).err()).contains("is used up").doesNotContain(token);
-        String revoked = joinCommand("node");
+        String revoked = succeed("cluster token create --role node --data " + directory.resolve("m1/data"))
+                .strip()
+                .replaceAll("^headgate | --site SITE", "");
         succeed("cluster token revoke " + revoked.split("-", -1)[2] + operator);
         assertThat(run(revoked + placeOf("x5")).err()).contains("was revoked");
         succeed("check " + directory.resolve("n1/node.yaml"));
@@ -198,6 +201,30 @@ final class ClusterEnrolmentTest {
         NodeProcess removed = Objects.requireNonNull(processes.get("w1"));
         removed.now().onExit().join();
         assertThat(removed.said()).contains("was removed from the cluster");
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void aRemovalKeepsTheQuorumAndReachesAMemberThatWasDown() throws Exception {
+        init();
+        for (String witness : List.of("w1", "w2")) {
+            succeed(joinCommand("witness") + placeOf(witness));
+            start(witness);
+        }
+        awaitVoters(3);
+        Objects.requireNonNull(processes.get("w2")).close();
+        // The leader needs a few seconds to miss w2, and a removal in that time would go ahead.
+        Path contact = directory.resolve("m1/data/cluster/members");
+        Instant missed = Instant.now().plusSeconds(5);
+        Await.until(
+                () -> "a later renewal check",
+                () -> Files.getLastModifiedTime(contact).toInstant().isAfter(missed));
+
+        assertThat(run("cluster remove w1" + operator).err()).contains("would leave no quorum", "w2");
+        succeed("cluster remove w2" + operator);
+        start("w2");
+        Objects.requireNonNull(processes.get("w2")).await("it was removed from its cluster");
+        succeed("store put /after 1" + operator);
     }
 
     @Test

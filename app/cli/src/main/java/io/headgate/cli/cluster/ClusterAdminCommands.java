@@ -18,6 +18,7 @@ import io.headgate.member.enrolment.MachineRole;
 import io.headgate.telemetry.TextTable;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -77,11 +78,14 @@ final class ClusterAdminCommands {
             return credentials;
         }
 
-        <R> R send(EnrolmentCall<R> call) throws IOException {
-            List<String> members = client.endpoints().stream()
+        List<String> members() throws IOException {
+            return client.endpoints().stream()
                     .map(each -> AddressText.of(each.address()))
                     .toList();
-            return EnrolmentClient.of(credentials()).call(members, call);
+        }
+
+        <R> R send(EnrolmentCall<R> call) throws IOException {
+            return EnrolmentClient.of(credentials()).call(members(), call);
         }
     }
 
@@ -169,6 +173,30 @@ final class ClusterAdminCommands {
                 description = "Number of machines that can join with it (default: 1).")
         private int uses = 1;
 
+        @Option(
+                names = "--data",
+                paramLabel = "DIR",
+                description = "On a member: use the credentials in its data directory instead of a context.")
+        private @Nullable Path data;
+
+        @Override
+        MachineCredentials credentials() throws IOException {
+            if (data == null) {
+                return super.credentials();
+            }
+            var own = new MachineCredentials(data.resolve("cluster"));
+            if (!own.isInstalled()) {
+                throw new IOException(data
+                        + " has no readable credentials of a cluster. Pass the --data of headgate run, as its owner.");
+            }
+            return own;
+        }
+
+        @Override
+        List<String> members() throws IOException {
+            return data == null ? super.members() : credentials().members();
+        }
+
         @Override
         void run() throws IOException {
             client.check("--ttl", ttl, ClusterAuthority.TOKEN_TTLS);
@@ -223,7 +251,8 @@ final class ClusterAdminCommands {
                 return "";
             }
             String again = cluster.authorities().size() > 1 ? ", once the current rotation has ended" : "";
-            return "If its disk may be in other hands, replace what it knew:\n"
+            return (role.serves() ? "Stop its node, which keeps serving its last configuration.\n" : "")
+                    + "If its disk may be in other hands, replace what it knew:\n"
                     + "  the nodes' secret: headgate secret rotate\n"
                     + (role.votes() ? "  the CA's key: headgate cluster rotate-ca" + again + "\n" : "")
                     + (role.serves()

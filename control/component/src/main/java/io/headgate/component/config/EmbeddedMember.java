@@ -67,6 +67,7 @@ public final class EmbeddedMember implements AutoCloseable {
         EnrolmentService enrolment = opened.enrolment();
         if (enrolment != null) {
             enrolment.auditTo(line -> events.publish(NodeEvent.Kind.AUDIT, line));
+            var _ = enrolment.removed().thenRun(() -> end("it was removed from its cluster"));
         }
         events.publish(
                 NodeEvent.Kind.STORE,

@@ -25,6 +25,8 @@ public final class ClusterAuthority {
     public static final DurationBounds TOKEN_TTLS = new DurationBounds(Duration.ofSeconds(1), Duration.ofDays(30));
     public static final int MAX_TOKEN_USES = 10_000;
 
+    static final String REMOVED = "this machine was removed from the cluster";
+
     private final SecureRandom random = new SecureRandom();
     private final Member member;
     private final EnrolmentRepository repository;
@@ -166,7 +168,7 @@ public final class ClusterAuthority {
             return entry;
         }
         throw state.removed().containsKey(EnrolledMachine.text(certificate.getPublicKey()))
-                ? new EnrolmentRejected("this machine was removed from the cluster")
+                ? new EnrolmentRejected(REMOVED)
                 : EnrolmentRejected.here("the cluster does not know this machine");
     }
 

@@ -72,7 +72,7 @@ public final class EnrolmentClient {
                 ? "--name " + new CertificateText(own).commonName() + " and the same --context"
                 : "the same --file and --data";
         return new EnrolmentRejected(reason + ". To rejoin, run headgate cluster token create --role " + role
-                + " elsewhere, then headgate cluster join here, with " + same + ".");
+                + " elsewhere, or with --data on a member, then headgate cluster join here, with " + same + ".");
     }
 
     /** Returns the greeting of a server that is not verified, and that gets nothing else. */

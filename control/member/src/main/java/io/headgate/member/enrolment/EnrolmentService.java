@@ -52,6 +52,8 @@ public final class EnrolmentService implements ClientGate, AutoCloseable {
     private final SupervisedTask follower;
     private final SupervisedTask renewal;
 
+    private final CompletableFuture<Void> removed = new CompletableFuture<>();
+
     /** Written under this monitor, and read by event loops. */
     private volatile EnrolmentState state = EnrolmentState.EMPTY;
 
@@ -69,7 +71,8 @@ public final class EnrolmentService implements ClientGate, AutoCloseable {
                 member, repository, credentials, name, credentials.read().privateKey());
         var tasks = new TaskSupervisor();
         calls = tasks.executor("enrolment");
-        renewal = tasks.task("certificate-renewal", new MachineRenewal(credentials, authority::renew));
+        renewal = tasks.task(
+                "certificate-renewal", new MachineRenewal(credentials, current -> renew(credentials, current)));
         follower = tasks.task("enrolment-state", () -> {
             refresh();
             if (state.isAdopting() && !hasCheckedAccounts && member.leader() != 0) {
@@ -79,6 +82,29 @@ public final class EnrolmentService implements ClientGate, AutoCloseable {
             return POLL_INTERVAL;
         });
         state = repository.local();
+    }
+
+    /** A member that missed its removal has no leader, and cannot learn the reason on the peer port. */
+    private Grant renew(MachineCredentials credentials, X509Certificate current) throws GeneralSecurityException {
+        List<String> others = state.members().stream()
+                .filter(each -> !each.publicKey().equals(EnrolledMachine.text(current.getPublicKey())))
+                .map(EnrolledMachine::endpoint)
+                .toList();
+        if (member.leader() == 0 && !others.isEmpty()) {
+            try {
+                var _ = EnrolmentClient.of(credentials).call(others, new EnrolmentCall.Renew());
+            } catch (IOException | EnrolmentRejected e) {
+                if (ClusterAuthority.REMOVED.equals(e.getMessage())) {
+                    removed.complete(null);
+                }
+            }
+        }
+        return authority.renew(current);
+    }
+
+    /** Completes when another member reports that this one was removed. */
+    public CompletableFuture<Void> removed() {
+        return removed.copy();
     }
 
     /** Starts following the state for a server that has this gate. */

@@ -2,6 +2,7 @@ package io.headgate.member.enrolment;
 
 import io.headgate.pki.ConnectionFailure;
 import io.headgate.store.Bytes;
+import io.headgate.store.ChangeRefused;
 import io.headgate.store.Command;
 import io.headgate.store.KeyRange;
 import io.headgate.store.Member;
@@ -125,6 +126,12 @@ final class MachineAccounts {
         try {
             return result.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
+            if (e.getCause() instanceof ChangeRefused refused) {
+                throw new EnrolmentRejected(
+                        refused.reason() == ChangeRefused.Reason.TOO_MANY
+                                ? "the store cannot have more members or learners. Start or remove those that have joined."
+                                : String.valueOf(refused.getMessage()));
+            }
             throw EnrolmentRejected.here("the store did not make the change: " + ConnectionFailure.root(e));
         } catch (TimeoutException _) {
             throw EnrolmentRejected.here("the store did not respond. Check that it has a quorum, and try again.");
