@@ -128,6 +128,7 @@ final class ClusterEnrolmentTest {
         String place = placeOf("n1");
         succeed(join + place);
         succeed(join + place);
+        assertThat(run(join + place + " --address 127.0.0.2").err()).contains("Change node.gossip");
         assertThat(run(join + placeOf("x4")).err()).contains("is used up").doesNotContain(token);
         String revoked = succeed("cluster token create --role node --data " + directory.resolve("m1/data"))
                 .strip()

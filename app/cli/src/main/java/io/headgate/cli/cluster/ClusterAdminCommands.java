@@ -251,7 +251,10 @@ final class ClusterAdminCommands {
                 return "";
             }
             String again = cluster.authorities().size() > 1 ? ", once the current rotation has ended" : "";
-            return (role.serves() ? "Stop its node, which keeps serving its last configuration.\n" : "")
+            return (role.serves()
+                            ? "Stop its node, which keeps serving its last configuration. Unless you replace it, take its address out of\n"
+                                    + "sites, then run headgate nodes remove with its name.\n"
+                            : "")
                     + "If its disk may be in other hands, replace what it knew:\n"
                     + "  the nodes' secret: headgate secret rotate\n"
                     + (role.votes() ? "  the CA's key: headgate cluster rotate-ca" + again + "\n" : "")

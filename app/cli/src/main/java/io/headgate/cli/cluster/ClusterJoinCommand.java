@@ -15,6 +15,7 @@ import io.headgate.pki.CertifiedKey;
 import io.headgate.pki.PemFile;
 import java.io.IOException;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.util.List;
@@ -115,6 +116,15 @@ final class ClusterJoinCommand implements Callable<Integer> {
     }
 
     private String joinAsNode(JoinToken token, MachineRole role, @Nullable ExistingNode existing) throws IOException {
+        String written = existing == null ? null : existing.address();
+        if (written != null
+                && address != null
+                && !InetAddress.ofLiteral(address).equals(InetAddress.ofLiteral(written))) {
+            throw new IOException(options.file() + " has the address " + written + ", not " + address + ". "
+                    + (role.votes()
+                            ? "To move a member, remove it, move its files aside, and join again."
+                            : "Change node.gossip there first."));
+        }
         var installer = new NodeInstaller(options);
         MachineCredentials credentials = installer.credentials();
         EnrolledMachine machine = existing == null

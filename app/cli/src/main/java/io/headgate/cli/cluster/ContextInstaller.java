@@ -38,7 +38,9 @@ final class ContextInstaller {
 
     @Override
     public String toString() {
-        return "the context " + context + " in " + ContextCommand.own().file();
+        StoreContexts contexts = ContextCommand.own();
+        return "the context " + context + " in " + contexts.file()
+                + (context.equals(contexts.current()) ? "" : " (select it with headgate context use " + context + ")");
     }
 
     void add(MachineCredentials credentials) throws IOException {
