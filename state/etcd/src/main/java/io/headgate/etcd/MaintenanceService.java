@@ -169,6 +169,7 @@ final class MaintenanceService {
                 .setHeadgateNewestFormat(status.format().newest())
                 .setHeadgateFormatHeld(status.format().isHeld())
                 .addAllHeadgateWithoutFormat(status.format().without())
+                .addAllHeadgateUnreached(member.unreached())
                 .setHeadgateScrubPercent(scrub.percent())
                 .setHeadgateScrubbedSeconds(scrub.completedSeconds())
                 .setLeader(status.leader())

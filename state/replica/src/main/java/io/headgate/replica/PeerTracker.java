@@ -9,6 +9,7 @@ import io.headgate.store.MemberInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
@@ -27,6 +28,10 @@ final class PeerTracker {
     private final Runnable scheduleStep;
     private final BiConsumer<Long, PeerMessage> handler;
     private final PeerRoutes routes;
+
+    /** As of the last status report. Written by the replica's thread, and read by any. */
+    private volatile List<Long> unreached = List.of();
+
     private final FullDiskTracker logSpace;
     private final FullDiskTracker pageSpace;
     private final long silenceNanos;
@@ -115,6 +120,10 @@ final class PeerTracker {
         }
     }
 
+    List<Long> unreached() {
+        return unreached;
+    }
+
     boolean isAlive(long member) {
         return routes.isAlive(member, environment.nanoTime());
     }
@@ -138,8 +147,11 @@ final class PeerTracker {
         }
         quorumHasLogSpace = logSpace.quorumHasSpace(state.membership(), now);
         canStoreGrow = pageSpace.quorumHasSpace(state.membership(), now);
-        PeerMessage reachability =
-                new PeerMessage.Reachability(routes.heard(now), routes.reached(now), environment.newestFormat());
+        Set<Long> reached = routes.reached(now);
+        unreached = others(state).stream()
+                .filter(member -> !reached.contains(member))
+                .toList();
+        PeerMessage reachability = new PeerMessage.Reachability(routes.heard(now), reached, environment.newestFormat());
         for (long member : others(state)) {
             environment.send(member, reachability);
             if (isFull) {

@@ -472,6 +472,11 @@ final class Replica {
         return view;
     }
 
+    /** Returns the members without a direct link in both directions. Thread-safe. */
+    List<Long> unreached() {
+        return peers.unreached();
+    }
+
     /**
      * A member's status at the end of a step.
      *

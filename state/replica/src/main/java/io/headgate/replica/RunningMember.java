@@ -216,6 +216,11 @@ public final class RunningMember implements EventMember, AutoCloseable {
     }
 
     @Override
+    public List<Long> unreached() {
+        return replica.unreached();
+    }
+
+    @Override
     public MemberStatus status() {
         Replica.View view = replica.view();
         PaxosStatus consensus = view.consensus();

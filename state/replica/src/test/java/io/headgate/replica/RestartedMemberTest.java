@@ -81,7 +81,9 @@ final class RestartedMemberTest {
 
     @Test
     void aRunningVoterIsNotRemovedWhileTheQuorumDependsOnIt() {
+        assertThat(two.replica().unreached()).isEmpty();
         cluster.pass(5_000, one, two);
+        assertThat(two.replica().unreached()).containsExactly(3L);
 
         for (long running : List.of(1L, 2L)) {
             CompletableFuture<Long> removal =

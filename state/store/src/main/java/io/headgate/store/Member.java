@@ -76,6 +76,11 @@ public interface Member {
         return ScrubStatus.NONE;
     }
 
+    /** Returns the ids of the other members to which this one has no direct link in both directions. */
+    default List<Long> unreached() {
+        return List.of();
+    }
+
     /** The leader of {@link #status} alone, 0 if this member knows none. */
     default long leader() {
         return status().leader();

@@ -199,8 +199,12 @@ public final class EnrolmentService implements ClientGate, AutoCloseable {
             case EnrolmentCall.Administer change -> {
                 String caller = administrator(certificate);
                 ClusterInventory inventory = authority.administer(change);
-                if (!(change instanceof EnrolmentCall.Inspect)) {
-                    audit.accept(caller + " changed the cluster: " + change);
+                switch (change) {
+                    case EnrolmentCall.Inspect _ -> {}
+                    case EnrolmentCall.RevokeToken(var id) -> audit.accept(caller + " revoked token " + id);
+                    case EnrolmentCall.Remove(var name) -> audit.accept(caller + " removed " + name);
+                    case EnrolmentCall.RotateCa _ -> audit.accept(caller + " requested a rotation of the CA");
+                    case EnrolmentCall.RetireCa _ -> audit.accept(caller + " ended the trust in the old CA");
                 }
                 yield inventory;
             }

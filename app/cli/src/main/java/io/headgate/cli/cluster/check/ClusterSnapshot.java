@@ -55,9 +55,11 @@ record ClusterSnapshot(
      * @param version null if it is not reported
      * @param format null on etcd
      * @param certificate of its client port; null without TLS
+     * @param unreached the names of the members to which it reports no direct link
      */
     record MemberState(
             boolean hasLeader,
+            List<String> unreached,
             List<String> errors,
             @Nullable String version,
             @Nullable DataFormat format,

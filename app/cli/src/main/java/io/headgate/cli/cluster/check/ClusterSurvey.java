@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -61,6 +62,8 @@ final class ClusterSurvey implements AutoCloseable {
     ClusterSnapshot take(MemberListResponse list, Map<String, String> memberSites, ProgressReporter progress)
             throws InterruptedException {
         Instant started = Instant.now();
+        Map<Long, String> names =
+                list.getMembersList().stream().collect(Collectors.toMap(Member::getID, ClusterSurvey::name));
         // A member's client URL may be unreachable from here, while one of the given endpoints leads to it.
         Map<StoreEndpoint, Pending<MemberProbe.Response>> probes = new LinkedHashMap<>();
         Stream.concat(
@@ -70,7 +73,7 @@ final class ClusterSurvey implements AutoCloseable {
                         endpoint,
                         _ -> reads.start(
                                 timeout.multipliedBy(2),
-                                () -> new MemberProbe(settings, endpoint, timeout).run(reads))));
+                                () -> new MemberProbe(settings, endpoint, timeout, names).run(reads))));
         MachineCredentials credentials = settings.credentials();
         Pending<ClusterInventory> inventory = credentials == null
                 ? null

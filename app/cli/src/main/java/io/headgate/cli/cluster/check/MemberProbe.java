@@ -16,6 +16,7 @@ import io.headgate.etcd.EtcdProto.StatusRequest;
 import io.headgate.etcd.EtcdProto.StatusResponse;
 import io.headgate.member.StoreConnectionSettings;
 import io.headgate.member.StoreEndpoint;
+import io.headgate.member.StoreText;
 import io.headgate.member.enrolment.EnrolmentCall;
 import io.headgate.member.enrolment.EnrolmentClient;
 import io.headgate.member.enrolment.MachineCredentials;
@@ -32,6 +33,7 @@ import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -46,11 +48,14 @@ final class MemberProbe {
     private final StoreConnectionSettings settings;
     private final StoreEndpoint endpoint;
     private final Duration timeout;
+    private final Map<Long, String> names;
 
     /** The member that responds at an endpoint. */
     record Response(long clusterId, long memberId, MemberState state) {}
 
-    MemberProbe(StoreConnectionSettings settings, StoreEndpoint endpoint, Duration timeout) {
+    /** @param names of the members, by id */
+    MemberProbe(StoreConnectionSettings settings, StoreEndpoint endpoint, Duration timeout, Map<Long, String> names) {
+        this.names = names;
         this.settings = settings;
         this.endpoint = endpoint;
         this.timeout = timeout;
@@ -76,6 +81,9 @@ final class MemberProbe {
                 status.getHeader().getMemberId(),
                 new MemberState(
                         status.getLeader() != 0,
+                        status.getHeadgateUnreachedList().stream()
+                                .map(id -> names.getOrDefault(id, StoreText.id(id)))
+                                .toList(),
                         List.copyOf(status.getErrorsList()),
                         isEtcd ? status.getVersion() : version,
                         isEtcd

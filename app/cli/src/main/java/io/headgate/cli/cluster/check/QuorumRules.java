@@ -62,6 +62,17 @@ final class QuorumRules {
                         "reports " + String.join("; ", state.errors()),
                         "see headgate store status, and the member's log"));
             }
+            List<String> unlinked = cluster.members().stream()
+                    .filter(other -> other.state().value() != null && lacksLink(member, other))
+                    .map(StoreMemberView::name)
+                    .toList();
+            if (!unlinked.isEmpty()) {
+                found.add(warning(
+                        "members",
+                        member.subject(),
+                        "has no direct link to " + NameList.of(unlinked.stream()),
+                        "open the peer port between them, in both directions"));
+            }
             if (member.isLearner() && state != null) {
                 found.add(warning(
                         "members",
@@ -142,6 +153,13 @@ final class QuorumRules {
         Predicate<StoreMemberView> isThere = member -> site.equals(cluster.siteOf(member.name()));
         long left = survivors(isThere);
         String count = "without " + site + ", " + left + " of " + voters.size() + " voters would be up";
+        if (left >= majority && !haveLinkedQuorum(isThere)) {
+            return critical(
+                    "site-loss",
+                    subject,
+                    count + ", but they cannot reach each other",
+                    "open the peer ports between all members, in both directions");
+        }
         if (left >= majority) {
             return survivors(isThere.or(this::hasNoSite)) >= majority
                     ? passed("site-loss", subject, count + ", which is a quorum")
@@ -179,8 +197,27 @@ final class QuorumRules {
         return cluster.siteOf(member.name()) == null;
     }
 
-    /** Counts the voters that are up and on none of the machines of the lost members. */
+    private static boolean lacksLink(StoreMemberView from, StoreMemberView to) {
+        MemberState state = from.state().value();
+        return state != null && state.unreached().contains(to.name());
+    }
+
+    /** Returns whether one survivor has direct links to enough others to lead them. */
+    private boolean haveLinkedQuorum(Predicate<StoreMemberView> isLost) {
+        List<StoreMemberView> left = surviving(isLost);
+        return left.stream()
+                .anyMatch(leader -> left.stream()
+                                .filter(other -> !lacksLink(leader, other) && !lacksLink(other, leader))
+                                .count()
+                        >= majority);
+    }
+
     private long survivors(Predicate<StoreMemberView> isLost) {
+        return surviving(isLost).size();
+    }
+
+    /** Returns the voters that are up and on none of the machines of the lost members. */
+    private List<StoreMemberView> surviving(Predicate<StoreMemberView> isLost) {
         Set<String> lostHosts = voters.stream()
                 .filter(isLost)
                 .map(StoreMemberView::host)
@@ -188,7 +225,7 @@ final class QuorumRules {
                 .collect(Collectors.toSet());
         return voters.stream()
                 .filter(member -> member.isUp() && !isLost.test(member) && !lostHosts.contains(member.host()))
-                .count();
+                .toList();
     }
 
     private String names(Predicate<StoreMemberView> which) {

@@ -25,6 +25,7 @@ import io.headgate.pki.CertificateValidity;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -45,6 +46,7 @@ final class ClusterChecklistTest {
     private final List<NodeAnswer> running = new ArrayList<>();
     private final List<NodeRegistry.Entry> absent = new ArrayList<>();
     private final List<BackupRecord> backups = new ArrayList<>();
+    private final Map<String, List<String>> unreached = new HashMap<>();
     private @Nullable Gathered<ClusterInventory> inventory;
     private Served served = Served.NOTHING;
     private StoredCertificates certificates = new StoredCertificates(Map.of(), Set.of());
@@ -66,7 +68,14 @@ final class ClusterChecklistTest {
                 sites.put(name, word.substring(0, 1));
             }
             var state = new MemberState(
-                    true, List.of(), "1.0", format, Gathered.of(access), Gathered.of(presented), Gathered.of(clock));
+                    true,
+                    unreached.getOrDefault(name, List.of()),
+                    List.of(),
+                    "1.0",
+                    format,
+                    Gathered.of(access),
+                    Gathered.of(presented),
+                    Gathered.of(clock));
             members.add(new StoreMemberView(
                     name,
                     word.substring(1, 2),
@@ -114,6 +123,15 @@ final class ClusterChecklistTest {
                 .map(finding -> finding.subject().replaceFirst(".*[.]", "") + ":" + finding.severity())
                 .collect(Collectors.joining(" "))
                 .toLowerCase(Locale.ROOT);
+    }
+
+    @Test
+    void survivorsThatCannotReachEachOtherAreNoQuorum() {
+        unreached.put("m1", List.of("m2"));
+        members("e1 w2 x3");
+
+        assertThat(results("members")).isEqualTo("m1:warning");
+        assertThat(results("site-loss")).isEqualTo("e:critical w:passed x:passed");
     }
 
     @ParameterizedTest
