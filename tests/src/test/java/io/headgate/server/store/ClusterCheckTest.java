@@ -137,7 +137,7 @@ final class ClusterCheckTest {
             try (var metrics =
                     URI.create("http://127.0.0.1:" + admin + "/metrics").toURL().openStream()) {
                 assertThat(new String(metrics.readAllBytes(), StandardCharsets.UTF_8))
-                        .containsPattern("headgate_certificate_renewal_failing.*machine.pem.* 0");
+                        .contains("\nheadgate_certificate_renewal_failing 0");
             }
         }
     }
