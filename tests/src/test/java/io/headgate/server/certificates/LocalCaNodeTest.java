@@ -59,8 +59,8 @@ class LocalCaNodeTest {
             assertThat(node.headgate("status", "-o", "json").out()).doesNotContain("PRIVATE KEY");
 
             node.configure(plain);
-            process.await("applied: revision 3");
-            assertThat(node.headgate("certs", "list").out()).isEqualTo("no managed certificates\n");
+            Await.until(
+                    "no certificate", () -> node.headgate("certs", "list").out().equals("no managed certificates\n"));
         }
     }
 

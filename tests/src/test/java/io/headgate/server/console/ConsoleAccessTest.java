@@ -170,8 +170,8 @@ class ConsoleAccessTest {
         assertThat(client.get("overview").status()).isEqualTo(200);
 
         write(ConsoleFleet.TOKENS.replace(AdminConfig.Token.hash("operate"), AdminConfig.Token.hash("new")), HOSTS);
-        second.await("applied: revision 2");
-        assertThat(client.get("overview").status()).isEqualTo(401);
+        // The proxy logs the revision before the admin listener takes its tokens.
+        Await.until("the end of the session", () -> client.get("overview").status() == 401);
 
         write(ConsoleFleet.TOKENS, HOSTS);
         second.await("applied: revision 3");
