@@ -156,9 +156,9 @@ final class DebianPackageTest {
     void rootJoinsTheServiceToACluster() throws Exception {
         try (var machine = OtherMachine.start(folder)) {
             String unit = install(machine);
-            machine.run(
-                            "headgate cluster init --address 127.0.0.1 --name m1 --file /tmp/m1.yaml --data /tmp/m1 --ports 3379,3380,3381"
-                                    + " | grep -o 'hg1-[^ ]*' >/tmp/token")
+            machine.run("headgate cluster init --address 127.0.0.1 --name m1"
+                            + " --file /tmp/m1.yaml --data /tmp/m1 --ports 3379,3380,3381"
+                            + " | grep -o 'hg1-[^ ]*' >/tmp/token")
                     .ok();
             Running first = machine.start(
                     OtherMachine.SYSTEM,

@@ -36,7 +36,8 @@ class SecurityPageTest {
             entry("Carrying a secret", "CarriedFilesTest aSecretIsStoredSealedAndLeavesNothingToTestAGuessAgainst"),
             entry(
                     "Carried secrets do not",
-                    "CarriedFilesSystemTest filesApplyChangeAndRollBackWithTheRevisionAndSurviveARestartWithoutTheStore"),
+                    "CarriedFilesSystemTest"
+                            + " filesApplyChangeAndRollBackWithTheRevisionAndSurviveARestartWithoutTheStore"),
             entry(
                     "An object in the store",
                     "CarriedFilesTest anObjectInTheStoreSelectsNoFileOfTheOperatorAndGainsNoUse"),

@@ -22,9 +22,9 @@ final class ClusterInitRejectionTest {
     private Path directory = Path.of("");
 
     private String rejection(String options) {
-        String line =
-                "cluster init --address 127.0.0.1 --name m1 --context rejection-test --file %s/node.yaml --data %s/data --ports %d,%d,%d"
-                        .formatted(directory, directory, FreePorts.next(), FreePorts.next(), FreePorts.next());
+        String line = ("cluster init --address 127.0.0.1 --name m1 --context"
+                        + " rejection-test --file %s/node.yaml --data %s/data --ports %d,%d,%d")
+                .formatted(directory, directory, FreePorts.next(), FreePorts.next(), FreePorts.next());
         Run run = RunningStore.headgate((line + options).split(" ", -1));
         assertThat(run.exitCode()).isNotZero();
         return run.err();

@@ -23,8 +23,8 @@ final class EtcdCarriedFilesTest {
 
     @Test
     void filesNearTheLimitsApplyAndRollBack() throws IOException {
-        var yaml = new StringBuilder(
-                "listeners: { web: { bind: \"127.0.0.1:8080\" } }\nhosts: { \"*\": { routes: [{ respond: { body: ok } }] } }\nmaps:\n");
+        var yaml = new StringBuilder("listeners: { web: { bind: \"127.0.0.1:8080\" } }\nhosts: {"
+                + " \"*\": { routes: [{ respond: { body: ok } }] } }\nmaps:\n");
         var random = new Random(1);
         for (int i = 0; i < 300; i++) {
             byte[] noise = new byte[i < 5 ? 670 << 10 : 8];

@@ -80,7 +80,8 @@ final class AdoptionStart {
         contextInstaller.add(context);
         return existing.adopt(node) + keep + "Then, with " + contextInstaller
                 + ", create a token for each other machine, and run"
-                + " headgate cluster join there.\nWhen all have joined and restarted, run headgate cluster rotate-ca --finish.\n";
+                + " headgate cluster join there.\nWhen all have joined and"
+                + " restarted, run headgate cluster rotate-ca --finish.\n";
     }
 
     private static Store connectAsRoot(MemberConfig member, CertificateIssuer issuer, Path file)

@@ -252,7 +252,8 @@ final class ClusterAdminCommands {
             }
             String again = cluster.authorities().size() > 1 ? ", once the current rotation has ended" : "";
             return (role.serves()
-                            ? "Stop its node, which keeps serving its last configuration. Unless you replace it, take its address out of\n"
+                            ? "Stop its node, which keeps serving its last configuration."
+                                    + " Unless you replace it, take its address out of\n"
                                     + "sites, then run headgate nodes remove with its name.\n"
                             : "")
                     + "If its disk may be in other hands, replace what it knew:\n"
@@ -282,8 +283,8 @@ final class ClusterAdminCommands {
 
         @Option(
                 names = "--finish",
-                description =
-                        "End an adoption, or the current rotation. Nodes and clients that still use the old CA must rejoin.")
+                description = "End an adoption, or the current rotation. Nodes"
+                        + " and clients that still use the old CA must rejoin.")
         private boolean finishes;
 
         @Override

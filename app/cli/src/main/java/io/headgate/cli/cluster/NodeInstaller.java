@@ -29,7 +29,8 @@ final class NodeInstaller {
         if (hasOtherFile()) {
             throw new IOException(
                     options.file() + " exists, and is not a node file whose certificate can be read. To join as a"
-                            + " new machine, move it aside or choose another --file. If the machine has lost its data, first run"
+                            + " new machine, move it aside or choose another"
+                            + " --file. If the machine has lost its data, first run"
                             + " headgate cluster remove with its name.");
         }
         if (Files.exists(options.data().resolve("store")) && !credentials.isInstalled()) {

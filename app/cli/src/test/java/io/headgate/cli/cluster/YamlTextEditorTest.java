@@ -20,8 +20,8 @@ final class YamlTextEditorTest {
     @Test
     void aBlockKeepsItsCommentsIndentationAndLineEnds() throws IOException {
         assertThat(edited("# 🔑\r\nstore:\r\n    ca: old.pem # ours\r\n    cert: 'c.pem'\r\n"))
-                .isEqualTo(
-                        "# 🔑\r\nstore:\r\n    key: \"/k\"\r\n    ca: \"/new dir/ca.pem\" # ours\r\n    cert: 'c.pem'\r\n");
+                .isEqualTo("# 🔑\r\nstore:\r\n    key: \"/k\"\r\n    ca: \"/new"
+                        + " dir/ca.pem\" # ours\r\n    cert: 'c.pem'\r\n");
     }
 
     @Test

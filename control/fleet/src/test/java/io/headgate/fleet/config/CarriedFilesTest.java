@@ -131,8 +131,8 @@ final class CarriedFilesTest {
         write("zone", ZONE + "$INCLUDE more/hosts\n");
         write("more/hosts", "www A 192.0.2.1\n");
         write("networks", "10.0.0.0/8 east\n");
-        carry(
-                "dns: { bind: [\"127.0.0.1:53\"], maps: { m: { file: networks } }, zones: { a.test: { file: ./zone } } }");
+        carry("dns: { bind: [\"127.0.0.1:53\"], maps: { m: { file:"
+                + " networks } }, zones: { a.test: { file: ./zone } } }");
         var elsewhere = new ConfigEditor(repository, ConfigFiles.elsewhere(directory.resolve("nowhere")));
 
         elsewhere.apply(List.of(new ConfigChange.Drain("east", SiteDrain.part(50, null))), false, SIGNATURE);

@@ -83,7 +83,8 @@ public final class ClusterAdoption {
                             || member.peerUrls().contains(each.peerUrl()))) {
                 throw new EnrolmentRejected(
                         "the member " + (member.name().isEmpty() ? member.peerUrls() : member.name())
-                                + " has not joined yet. Run headgate cluster join there, or remove it with headgate store member remove.");
+                                + " has not joined yet. Run headgate cluster join there,"
+                                + " or remove it with headgate store member remove.");
             }
         }
         var clients = new TreeSet<String>();

@@ -272,8 +272,8 @@ public final class ClusterAuthority {
 
     private EnrolmentState rotate(EnrolmentState state) throws GeneralSecurityException {
         if (state.isAdopting()) {
-            throw new EnrolmentRejected(
-                    "the cluster is being adopted. When all machines have joined, end that with headgate cluster rotate-ca --finish.");
+            throw new EnrolmentRejected("the cluster is being adopted. When all machines have"
+                    + " joined, end that with headgate cluster rotate-ca --finish.");
         }
         ClusterCa old = state.newestCa();
         return state.isRotating()

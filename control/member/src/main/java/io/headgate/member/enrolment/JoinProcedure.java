@@ -53,7 +53,8 @@ public final class JoinProcedure {
                 && greeting.authorities().stream().noneMatch(pem -> ClusterCa.hasSigned(pem, handMade.leaf()))) {
             throw new EnrolmentRejected(
                     endpoint + " does not accept the certificate in this node file. The file belongs to"
-                            + " another store, or the adoption has ended. To join as a new machine, move the file aside.");
+                            + " another store, or the adoption has ended. To"
+                            + " join as a new machine, move the file aside.");
         }
         PemFile ca = greeting.authorities().stream()
                 .filter(pem -> ClusterCa.pin(pem).equals(token.pin()))

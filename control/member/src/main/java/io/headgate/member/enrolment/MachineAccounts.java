@@ -129,7 +129,8 @@ final class MachineAccounts {
             if (e.getCause() instanceof ChangeRefused refused) {
                 throw new EnrolmentRejected(
                         refused.reason() == ChangeRefused.Reason.TOO_MANY
-                                ? "the store cannot have more members or learners. Start or remove those that have joined."
+                                ? "the store cannot have more members or learners."
+                                        + " Start or remove those that have joined."
                                 : String.valueOf(refused.getMessage()));
             }
             throw EnrolmentRejected.here("the store did not make the change: " + ConnectionFailure.root(e));

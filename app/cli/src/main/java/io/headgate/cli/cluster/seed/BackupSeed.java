@@ -103,8 +103,8 @@ public final class BackupSeed implements ClusterSeed {
                 : new NamedPaths(shared, file, file.toString(), data, staged.carriedFiles())
                         .errors(List.of(file.resolveSibling("shared")), List.of());
         if (!errors.isEmpty()) {
-            report.add(
-                    "The node will reject the configuration until you provide its files, and allow them in the node file:");
+            report.add("The node will reject the configuration until you"
+                    + " provide its files, and allow them in the node file:");
             errors.forEach(error -> report.add("  " + error));
         }
         return new NodeFileEntries();

@@ -51,7 +51,8 @@ public final class SingleMemberSeed implements ClusterSeed {
         if (own == null || !node.usesOwnMember()) {
             throw new IOException(
                     file + " uses etcd or another external store. headgate cluster manages only Headgate's"
-                            + " embedded store. Keep writing node files by hand, or choose another --file and --data for a new cluster.");
+                            + " embedded store. Keep writing node files by hand, or"
+                            + " choose another --file and --data for a new cluster.");
         }
         if (!node.isEdge()
                 || own.join() != null
@@ -107,9 +108,9 @@ public final class SingleMemberSeed implements ClusterSeed {
             if (!errors.isEmpty()) {
                 throw new ConfigRejectedException(Stream.concat(
                                 errors.stream().map(ConfigProblem::toString),
-                                Stream.of(
-                                        file
-                                                + " was not converted. Apply a configuration that the node accepts, or set node.files."))
+                                Stream.of(file
+                                        + " was not converted. Apply a configuration"
+                                        + " that the node accepts, or set node.files."))
                         .toList());
             }
             entries.putPaths("node", "files", paths.files());

@@ -178,7 +178,9 @@ public final class StagedStore implements AutoCloseable {
 
             @Override
             public String unseal(Sealed sealed, String context) {
-                throw new UnsupportedOperationException("the secrets are in plain text");
+                return keys.unseal(new SealingKeys.Sealed(sealed.keyId(), sealed.data()), context)
+                        .orElseThrow()
+                        .pem();
             }
         });
     }

@@ -96,12 +96,11 @@ public final class StandaloneSeed implements ClusterSeed {
         }
         // A node reads this one apart from the configuration.
         merged.members().remove("outbound-proxy");
-        requireNone(
-                NamedPaths.scalars(shared)
-                        .filter(NodeFileEntries::isEnvironment)
-                        .map(
-                                scalar -> scalar.at()
-                                        + ": a shared configuration cannot use !env. Write the value itself, or name a file for a secret."));
+        requireNone(NamedPaths.scalars(shared)
+                .filter(NodeFileEntries::isEnvironment)
+                .map(scalar -> scalar.at()
+                        + ": a shared configuration cannot use !env. Write"
+                        + " the value itself, or name a file for a secret."));
         var paths = new NamedPaths(merged, file, own(), data, CarriedFiles.NONE);
         requireNone(
                 paths.errors(NamedPaths.ANYWHERE, NamedPaths.ANYWHERE).stream().map(StandaloneSeed::withAdvice));
