@@ -2,6 +2,7 @@ package io.headgate.delivery.node;
 
 import io.headgate.component.NodeContext;
 import io.headgate.component.config.NodeConfigWatcher;
+import io.headgate.delivery.manage.KeySealer;
 import io.headgate.delivery.manage.SecretSealer;
 import io.headgate.delivery.manage.SubscriptionAdmin;
 import io.headgate.events.EventStoreRejection;
@@ -11,7 +12,6 @@ import io.headgate.fleet.secrets.SealingKeyChoice;
 import io.headgate.fleet.secrets.SealingKeyRow;
 import io.headgate.fleet.secrets.SealingKeyStatus;
 import io.headgate.fleet.secrets.SealingKeys;
-import io.headgate.fleet.secrets.Secret;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,21 +54,12 @@ final class FleetSealer implements SecretSealer {
                 .active()
                 .orElseThrow(() -> unusable(keys.file()
                         + " has no sealing key that the other nodes have. Copy the file from another node."));
-        SealingKeys.Sealed sealed = keys.seal(keyId, new Secret(secret), context);
-        return new Sealed(sealed.keyId(), sealed.data());
+        return new KeySealer(keys, keyId).seal(secret, context);
     }
 
     @Override
     public String unseal(Sealed sealed, String context) {
-        SealingKeys keys = keys();
-        if (!keys.ids().contains(sealed.keyId())) {
-            throw unusable(keys.file() + " lacks the sealing key " + sealed.keyId() + ". Copy the key from another"
-                    + " node, or from the file that was saved with the store's backup.");
-        }
-        return keys.unseal(new SealingKeys.Sealed(sealed.keyId(), sealed.data()), context)
-                .orElseThrow(() -> unusable("the signing secret is damaged, or its settings were changed in the store."
-                        + " Check them, then rotate the secret with a grace period of 0s."))
-                .pem();
+        return new KeySealer(keys(), sealed.keyId()).unseal(sealed, context);
     }
 
     private SealingKeys keys() {

@@ -5,7 +5,7 @@ import io.headgate.configuration.file.CarriedFiles;
 import io.headgate.configuration.objects.ConfigFiles;
 import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.configuration.yaml.YamlNode;
-import io.headgate.delivery.manage.SecretSealer;
+import io.headgate.delivery.manage.KeySealer;
 import io.headgate.delivery.manage.SubscriptionTransfer;
 import io.headgate.events.EventStoreRejection;
 import io.headgate.fleet.carry.CarriedFile;
@@ -16,7 +16,6 @@ import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.config.ConfigRevision;
 import io.headgate.fleet.membership.NodeRegistry;
 import io.headgate.fleet.secrets.SealingKeys;
-import io.headgate.fleet.secrets.Secret;
 import io.headgate.member.ClusterBootstrap;
 import io.headgate.member.MemberFile;
 import io.headgate.member.MemberSelector;
@@ -169,20 +168,7 @@ public final class StagedStore implements AutoCloseable {
 
     /** Seals the secrets of subscriptions that come from a standalone node. */
     void sealSubscriptions() {
-        SubscriptionTransfer.seal(member, new SecretSealer() {
-            @Override
-            public Sealed seal(String secret, String context) {
-                SealingKeys.Sealed sealed = keys.seal(keys.ids().getLast(), new Secret(secret), context);
-                return new Sealed(sealed.keyId(), sealed.data());
-            }
-
-            @Override
-            public String unseal(Sealed sealed, String context) {
-                return keys.unseal(new SealingKeys.Sealed(sealed.keyId(), sealed.data()), context)
-                        .orElseThrow()
-                        .pem();
-            }
-        });
+        SubscriptionTransfer.seal(member, new KeySealer(keys, keys.ids().getLast()));
     }
 
     /** Returns the ids of the keys that the sealed data needs, and that this cluster does not have. */
