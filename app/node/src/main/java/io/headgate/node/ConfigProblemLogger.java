@@ -12,7 +12,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 
-/** Logs a bounded number of events for the problems of a rejected file. Confined to one thread at a time. */
+/**
+ * Logs the outcome of a reload: the active revision, or a bounded number of events for the problems of a rejected file.
+ * Confined to one thread at a time.
+ */
 public final class ConfigProblemLogger implements ReloadListener {
     private final Path file;
     private final EventLog events;
@@ -28,6 +31,12 @@ public final class ConfigProblemLogger implements ReloadListener {
     /** What was reported did not refuse the file. */
     void accepted() {
         reported = 0;
+    }
+
+    /** Logs that every part of the node serves a revision. */
+    void applied(long revision) {
+        events.publish(
+                NodeEvent.Kind.APPLIED, "revision " + revision + " is active", fields(entry("revision", revision)));
     }
 
     @Override

@@ -63,11 +63,6 @@ public final class ProxyEventLogger implements ProxyEvent.Sink, HealthFeed.Liste
                         fields(entry("pool", pool), entry("endpoint", endpoint), entry("reason", reason)));
             case ProxyEvent.ClientRejected rejected -> clientRejected(rejected);
             case ProxyEvent.Balance(var pool, var worker, var what) -> balance(pool, worker, what);
-            case ProxyEvent.Swapped(var revision) ->
-                log.publish(
-                        NodeEvent.Kind.APPLIED,
-                        "revision " + revision + " is active",
-                        fields(entry("revision", revision)));
             case ProxyEvent.DatagramsDropped(var listener, var reason) ->
                 log.publish(
                         NodeEvent.Kind.DATAGRAMS_DROPPED,

@@ -170,6 +170,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             proxy.swap(snapshot, hasServed ? Duration.ZERO : FIRST_HEALTH_TIMEOUT);
             hasServed = true;
         }));
+        problemLogger.applied(snapshot.revision());
     }
 
     @Override

@@ -1,12 +1,9 @@
 package io.headgate.node;
 
-import static io.headgate.telemetry.EventLog.fields;
-import static java.util.Map.entry;
 
 import io.headgate.component.config.NodeConfigWatcher;
 import io.headgate.member.MemberAdmin;
 import io.headgate.telemetry.EventLog;
-import io.headgate.telemetry.NodeEvent;
 import java.nio.file.Path;
 
 /**
@@ -16,14 +13,12 @@ import java.nio.file.Path;
 public final class WitnessNode {
     private final NodeConfigWatcher nodeConfig;
     private final MemberAdmin admin;
-    private final EventLog events;
     private final ConfigProblemLogger problemLogger;
     private long revision = 1;
 
     public WitnessNode(NodeConfigWatcher nodeConfig, Path file, MemberAdmin admin, EventLog events) {
         this.nodeConfig = nodeConfig;
         this.admin = admin;
-        this.events = events;
         problemLogger = new ConfigProblemLogger(file, events);
     }
 
@@ -31,8 +26,7 @@ public final class WitnessNode {
         if (nodeConfig.load(admin, problemLogger, revision)) {
             problemLogger.accepted();
             revision++;
-            events.publish(
-                    NodeEvent.Kind.APPLIED, "revision " + revision + " is active", fields(entry("revision", revision)));
+            problemLogger.applied(revision);
         }
     }
 

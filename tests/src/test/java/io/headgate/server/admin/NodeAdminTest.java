@@ -195,8 +195,8 @@ final class NodeAdminTest {
         node.apply(HELLO, RunningNode.ANY_PORT);
         var all = new JsonMapper().readTree(node.ask("/events").body());
         assertThat(all.get(0).path("id").asLong()).isEqualTo(1);
-        assertThat(all.get(0).path("kind").asString()).isEqualTo("applied");
-        assertThat(all.get(0).path("fields").path("revision").asLong()).isEqualTo(1);
+        assertThat(all.get(1).path("kind").asString()).isEqualTo("applied");
+        assertThat(all.get(1).path("fields").path("revision").asLong()).isEqualTo(1);
         long last = all.get(all.size() - 1).path("id").asLong();
         assertThat(node.ask("/events?since=" + last).body()).isEqualToIgnoringWhitespace("[ ]");
         assertThat(new JsonMapper()

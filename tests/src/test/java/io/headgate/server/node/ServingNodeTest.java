@@ -10,6 +10,7 @@ import io.headgate.component.NodeComponent.Change;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.server.testing.RunningNode;
+import io.headgate.telemetry.NodeEvent;
 import io.headgate.telemetry.RowCells;
 import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
@@ -22,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -178,6 +180,39 @@ class ServingNodeTest {
         last.failing = null;
         apply(next);
         assertServes(next);
+    }
+
+    @Test
+    void aRevisionIsLoggedAsActiveOnlyAfterEveryComponentHasCommitted() throws IOException {
+        var last = new FailingComponent();
+        node.add(last);
+        List<NodeEvent> atCommit = new ArrayList<>();
+        node.add(new NodeComponent() {
+            @Override
+            public Change prepare(Configuration next, ProxySnapshot snapshot) {
+                return () -> atCommit.addAll(applied());
+            }
+        });
+        String yaml = """
+                listeners: { web: { bind: "127.0.0.1:1" } }
+                hosts: { "*": { routes: [{ respond: { body: ok } }] } }
+                """;
+
+        node.apply(yaml, RunningNode.ANY_PORT);
+        last.failing = Step.AFTER_SWAP;
+        assertThatIllegalStateException().isThrownBy(() -> node.apply(yaml, RunningNode.ANY_PORT));
+
+        assertThat(atCommit).isEmpty();
+        assertThat(applied()).singleElement().satisfies(event -> {
+            assertThat(event.message()).isEqualTo("revision 1 is active");
+            assertThat(event.fields()).isEqualTo(Map.of("revision", 1L));
+        });
+    }
+
+    private List<NodeEvent> applied() {
+        return node.log.since(0).stream()
+                .filter(event -> event.kind() == NodeEvent.Kind.APPLIED)
+                .toList();
     }
 
     private void assertServes(Version version) throws IOException, InterruptedException {

@@ -206,12 +206,10 @@ public final class Proxy implements AutoCloseable {
      */
     public void swap(ProxySnapshot next, Duration firstHealthTimeout) throws IOException {
         adopt(next, firstHealthTimeout);
-        events.accept(new ProxyEvent.Swapped(next.revision()));
     }
 
     /**
-     * Like {@link #swap}, for a snapshot that differs from the active one only in its endpoints. Publishes no
-     * {@link ProxyEvent.Swapped} event.
+     * Like {@link #swap}, for a snapshot that differs from the active one only in its endpoints.
      *
      * @throws IOException if a new listener cannot be bound
      */

@@ -28,9 +28,6 @@ public sealed interface ProxyEvent {
      */
     record Balance(String pool, int worker, BalanceEvent event) implements ProxyEvent {}
 
-    /** All workers have swapped to a snapshot. */
-    record Swapped(long revision) implements ProxyEvent {}
-
     /** Clients are rejected because the process is close to its limit on open files. At most once a minute. */
     record DescriptorsLow(int descriptors) implements ProxyEvent {}
 
