@@ -310,13 +310,21 @@ final class StatePersistence {
     }
 
     private void replace(AppliedState received, PageFile file, long committedSlot) {
+        boolean isFirst = state.slot() == 0;
         state.become(received);
         files.switchTo(file, committedSlot);
         if (committedSlot > 0) {
             retention.committed(committedSlot);
         }
-        environment.warn((isDamageReported ? "repaired the damaged state: " : "") + "installed a snapshot up to slot "
-                + state.slot() + " from another member");
+        String installed = "installed a snapshot up to slot " + state.slot() + " from another member";
+        if (isDamageReported) {
+            environment.warn("repaired the damaged state: " + installed);
+        } else if (isFirst) {
+            // A new member normally starts this way.
+            environment.log(installed);
+        } else {
+            environment.warn(installed);
+        }
         isDamageReported = false;
         repair.stateReplaced();
         counters.installed();

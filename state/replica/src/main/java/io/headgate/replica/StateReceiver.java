@@ -117,6 +117,15 @@ final class StateReceiver {
         }
     }
 
+    /** A new member normally starts with a transfer. Any other member has fallen behind, or is damaged. */
+    private void logProgress(String line) {
+        if (state.slot() == 0) {
+            environment.log(line);
+        } else {
+            environment.warn(line);
+        }
+    }
+
     private void start(StatePart first, SnapshotPart part, LongConsumer stored) {
         abort();
         Transfer started;
@@ -126,7 +135,7 @@ final class StateReceiver {
             fail(NO_ROOM, stored);
             return;
         }
-        environment.warn("receiving the state up to slot " + part.slot() + " from another member");
+        logProgress("receiving the state up to slot " + part.slot() + " from another member");
         transfer = started;
         advance(started, part, stored);
     }
@@ -135,7 +144,7 @@ final class StateReceiver {
         current.nextOffset = part.offset() + part.bytes().size();
         current.partNanos = environment.nanoTime();
         if (current.nextOffset / PROGRESS_BYTES > part.offset() / PROGRESS_BYTES) {
-            environment.warn("received " + (current.nextOffset >> 20) + " MiB of the state");
+            logProgress("received " + (current.nextOffset >> 20) + " MiB of the state");
         }
         stored.accept(current.nextOffset);
     }
