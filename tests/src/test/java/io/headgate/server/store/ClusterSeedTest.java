@@ -14,9 +14,15 @@ import io.headgate.server.testing.RunningStore;
 import io.headgate.server.testing.RunningStore.Run;
 import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
+import io.headgate.testkit.acme.AcmeStandIn;
+import io.headgate.testkit.acme.Pebble;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,6 +48,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Starts clusters from existing data with {@code headgate cluster init}, and checks what their nodes then serve. */
 @Tag("system-store")
@@ -182,6 +190,24 @@ final class ClusterSeedTest {
     }
 
     @Test
+    @Timeout(300)
+    void aStandaloneFileBecomesTheFirstRevisionWithItsFiles() throws Exception {
+        Path users = Files.writeString(file("m1").resolveSibling("users"), "ann:{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g=\n");
+        Files.writeString(file("m1"), """
+                listeners: { web: { bind: "127.0.0.1:%d" } }
+                authenticators: { staff: { basic: { file: users } } }
+                hosts: { "*": { routes: [{ auth: staff, respond: { body: private } }] } }
+                """.formatted(web));
+
+        assertThat(init("")).contains("revision 1", "carries users");
+
+        Files.delete(users);
+        start("m1");
+        assertPassword(web);
+    }
+
+    @Test
+    @Tag("exhaustive")
     @Timeout(600)
     void aStandaloneNodeBecomesAClusterThatIsRebuiltAfterTheLossOfEveryMachine() throws Exception {
         Path file = file("m1");
@@ -384,5 +410,94 @@ final class ClusterSeedTest {
         assertPassword(web);
         assertThat(succeed("store get /app/name" + operator())).contains("shop");
         assertThat(succeed("cluster list" + operator())).contains("m1", "east");
+    }
+
+    @Test
+    @Tag("exhaustive")
+    @Timeout(600)
+    void aConversionKeepsTheScalingOverrideTheConsoleSessionAndTheAcmeAccount() throws Exception {
+        try (Pebble pebble = Pebble.builder().httpPort(web).start(directory);
+                AcmeStandIn ca = AcmeStandIn.start(pebble);
+                HttpClient http = HttpClient.newBuilder()
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .build()) {
+            Files.writeString(file("m1"), """
+                    admin: %s
+                    announce: 0s
+                    listeners:
+                      web: { bind: "127.0.0.1:%d" }
+                      secure: { bind: "127.0.0.1:%d", protocol: https }
+                    issuers: { pebble: { acme: "%s", ca: "%s", challenges: [http-01] } }
+                    pools: { app: { endpoints: ["127.0.0.1:%2$d"] } }
+                    scaling:
+                      app:
+                        pool: app
+                        max-replicas: 9
+                        replica: { requests: 10 }
+                        actuator: { exec: { command: [/bin/true, "{to}"] } }
+                    hosts: { shop.example.test: { tls: pebble, routes: [{ pool: app }] } }
+                    """.formatted(
+                            adminSection(), web, secure, ca.directoryUrl(), pebble.directoryCaFile()));
+            NodeProcess standalone = start("m1");
+            Await.until(
+                    START,
+                    standalone::said,
+                    () -> run("certs list" + asAdmin()).out().contains(" valid "));
+            succeed("scale set app 7 --for 2h" + asAdmin());
+            awaitReplicas(7);
+            HttpResponse<String> session = http.send(
+                    console("sign-in", "none")
+                            .POST(HttpRequest.BodyPublishers.ofString(
+                                    "token=" + Files.readString(directory.resolve("token"))))
+                            .build(),
+                    HttpResponse.BodyHandlers.ofString());
+            assertThat(session.statusCode()).as(session.body()).isEqualTo(200);
+            int registrations = ca.received(AcmeStandIn.Step.NEW_ACCOUNT).size();
+            stop(standalone);
+
+            assertThat(init("")).contains("managed certificates", "autoscaling state", "console sessions");
+            start("m1");
+
+            awaitReplicas(7);
+            assertThat(succeed("store get /headgate/scaling/sizes/wishes/app" + operator()))
+                    .containsPattern(": *7\\b");
+            HttpRequest page = console(
+                            "view/overview",
+                            new JsonMapper()
+                                    .readTree(session.body())
+                                    .path("key")
+                                    .asString())
+                    .header(
+                            "Cookie",
+                            session.headers()
+                                    .firstValue("Set-Cookie")
+                                    .orElseThrow()
+                                    .split(";", 2)[0])
+                    .build();
+            assertThat(http.send(page, HttpResponse.BodyHandlers.discarding()).statusCode())
+                    .isEqualTo(200);
+            Await.until(
+                    "the certificate", () -> run("certs list" + asAdmin()).out().contains(" valid "));
+            assertThat(pebble.orderCount()).isOne();
+            assertThat(succeed("certs renew shop.example.test" + asAdmin())).contains("renewed");
+            assertThat(pebble.orderCount()).isEqualTo(2);
+            assertThat(ca.received(AcmeStandIn.Step.NEW_ACCOUNT)).isNotEmpty().hasSize(registrations);
+        }
+    }
+
+    private HttpRequest.Builder console(String path, String key) {
+        return HttpRequest.newBuilder(URI.create("http://" + admin + "/console/" + path))
+                .header("Origin", "http://" + admin)
+                .header("Headgate-Console-Key", key);
+    }
+
+    private JsonNode scaling() {
+        return new JsonMapper().readTree(succeed("status -o json" + asAdmin())).at("/scaling/0");
+    }
+
+    private void awaitReplicas(int count) throws Exception {
+        Await.until(
+                () -> count + " replicas in " + scaling(),
+                () -> scaling().path("replicas").asInt(0) == count);
     }
 }
