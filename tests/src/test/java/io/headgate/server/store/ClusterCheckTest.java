@@ -7,18 +7,23 @@ import io.headgate.server.testing.RunningStore;
 import io.headgate.server.testing.RunningStore.Run;
 import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
+import io.headgate.testkit.SilentRelay;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code headgate cluster check} against real stores and a real node. */
@@ -140,5 +145,53 @@ final class ClusterCheckTest {
                         .contains("\nheadgate_certificate_renewal_failing 0");
             }
         }
+    }
+
+    @Test
+    @Tag("exhaustive")
+    @Timeout(600)
+    void aSilentPeerPortIsReportedAsABrokenLinkUntilItWorksAgain() throws Exception {
+        List<String> names = List.of("a", "b", "c");
+        List<Integer> clients = names.stream().map(_ -> FreePorts.next()).toList();
+        List<Integer> peers = names.stream().map(_ -> FreePorts.next()).toList();
+        List<NodeProcess> members = new ArrayList<>();
+        try (var relay = new SilentRelay(new InetSocketAddress(InetAddress.getLoopbackAddress(), peers.get(2)))) {
+            List<Integer> advertised = List.of(peers.get(0), peers.get(1), relay.port());
+            String cluster = "a: 'http://127.0.0.1:%d', b: 'http://127.0.0.1:%d', c: 'http://127.0.0.1:%d'"
+                    .formatted(advertised.toArray());
+            for (int i = 0; i < names.size(); i++) {
+                Path file = Files.writeString(directory.resolve(names.get(i) + ".yaml"), """
+                        node: { name: %s }
+                        member:
+                          client: http://127.0.0.1:%d
+                          peer: http://127.0.0.1:%d
+                          advertise-peer: http://127.0.0.1:%d
+                          cluster: { %s }
+                        """.formatted(
+                                names.get(i), clients.get(i), peers.get(i), advertised.get(i), cluster));
+                members.add(launch("run " + file + " --data " + directory.resolve(names.get(i))));
+            }
+            String check = "cluster check --endpoints 127.0.0.1:" + clients.getFirst();
+            awaitFindings(check, "passed members");
+
+            relay.silence();
+            awaitFindings(
+                    check,
+                    "members.a has no direct link to c",
+                    "members.b has no direct link to c",
+                    "open the peer port between them");
+
+            relay.reset();
+            awaitFindings(check, "passed members");
+        } finally {
+            members.forEach(NodeProcess::close);
+        }
+    }
+
+    private static void awaitFindings(String check, String... findings) throws Exception {
+        Await.until(
+                Duration.ofMinutes(1),
+                () -> List.of(findings) + " in " + words(run(check)),
+                () -> Stream.of(findings).allMatch(words(run(check))::contains));
     }
 }
