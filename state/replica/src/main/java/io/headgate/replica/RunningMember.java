@@ -1,5 +1,6 @@
 package io.headgate.replica;
 
+import io.headgate.consensus.Membership;
 import io.headgate.consensus.PaxosStatus;
 import io.headgate.disk.Disk;
 import io.headgate.events.member.EventMember;
@@ -151,6 +152,12 @@ public final class RunningMember implements EventMember, AutoCloseable {
         return format <= ClusterFormats.NEWEST
                 ? Optional.empty()
                 : Optional.of(ClusterFormats.tooOld(format, ClusterFormats.NEWEST));
+    }
+
+    /** Returns whether a cluster with these members has room for another that is to become a voter. */
+    public static boolean canAddMember(List<MemberInfo> members) {
+        long learners = members.stream().filter(MemberInfo::learner).count();
+        return learners < Membership.MAX_LEARNERS && members.size() - learners < Membership.MAX_VOTERS;
     }
 
     /** Receives an error after which the process must exit. */

@@ -2,6 +2,7 @@ package io.headgate.server.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.component.config.NodeFile;
 import io.headgate.etcd.EtcdAuthMethods;
 import io.headgate.etcd.EtcdAuthProto.AuthEnableRequest;
 import io.headgate.etcd.EtcdAuthProto.AuthUserAddRequest;
@@ -27,6 +28,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -211,5 +213,57 @@ final class ClusterAdoptionTest {
         assertThat(Files.readString(directory.resolve("m2.yaml"))).contains("# from certs init", "sealing-keys");
         succeed("cluster rotate-ca" + operator);
         succeed("store put /after 1" + operator);
+    }
+
+    @Test
+    @Timeout(600)
+    void anAdoptionStartsOnAWitnessAndANodeWithoutEndpointsFollowsTheMembers() throws Exception {
+        setUpByHand();
+        for (String name : List.of("m1", "m2", "w1")) {
+            restart(name);
+        }
+        awaitSuccess("store put /kept 1" + access("w1", directory.resolve("pki/root.pem")));
+        NodeProcess init =
+                launch("init", "cluster init --address 127.0.0.1 --adopt " + directory.resolve("pki") + placeOf("w1"));
+        init.now().onExit().join();
+        assertThat(init.said()).contains("rotate-ca --finish");
+        restart("w1");
+        Path own = directory.resolve("credentials/cluster/machine.pem");
+        String operator = access("w1", own);
+        awaitSuccess("store put /during 1" + operator);
+        UnaryOperator<String> join = role -> succeed("cluster token create --role " + role + operator)
+                .strip()
+                .replaceAll("^headgate | --site SITE", "");
+
+        Path keys = directory.resolve("m1/data/cluster/sealing.keys");
+        assertThat(succeed(join.apply("member") + placeOf("m1"))).contains("Keep a copy of " + keys);
+        String second = join.apply("member") + placeOf("m2");
+        assertThat(run(second).err()).contains("restart one of m1");
+        restart("m1");
+        awaitSuccess("store put /during 2" + access("m1", own));
+        succeed(second);
+        restart("m2");
+        awaitSuccess("store put /during 3" + access("m2", own));
+        Files.createDirectories(directory.resolve("n1/data"));
+        succeed(join.apply("node") + placeOf("n1"));
+        for (String name : List.of("m2", "n1")) {
+            assertThat(directory.resolve(name + "/data/cluster/sealing.keys")).hasSameBinaryContentAs(keys);
+            assertThat(directory.resolve(name + ".yaml")).content().contains("sealing-keys");
+        }
+        assertThat(directory.resolve("w1/data/cluster/sealing.keys")).doesNotExist();
+
+        Path file = directory.resolve("n1.yaml");
+        Files.writeString(file, Files.readString(file).replaceFirst("endpoints: \\[.*?], ", ""));
+        assertThat(file).content().doesNotContain("endpoints");
+        restart("n1");
+        awaitSuccess("cluster rotate-ca --finish" + operator);
+        Await.until(
+                Duration.ofMinutes(1),
+                () -> "n1's report",
+                () -> run("nodes" + operator).out().contains("n1"));
+        assertThat(NodeFile.read(file).orElseThrow()).isInstanceOfSatisfying(NodeFile.Result.Valid.class, valid -> {
+            assertThat(valid.node().store().followsMembers()).isTrue();
+            assertThat(valid.node().store().endpoints()).hasSize(3);
+        });
     }
 }

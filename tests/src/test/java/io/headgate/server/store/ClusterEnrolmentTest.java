@@ -3,6 +3,7 @@ package io.headgate.server.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.base.PrivateFiles;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.pki.JdkClientTls;
 import io.headgate.pki.PemFile;
@@ -259,5 +260,89 @@ final class ClusterEnrolmentTest {
         awaitVoters(2);
         succeed("store put /headgate/test 1" + credentials(trusted.resolveSibling("")));
         assertThat(succeed("nodes" + operator)).contains("m1", "m2", "n1");
+    }
+
+    @Test
+    @Tag("exhaustive")
+    @Timeout(600)
+    void withOnlyAWitnessLeftAJoinAsksForTheSealingKeysAndKeepsItsToken() throws Exception {
+        init();
+        succeed(joinCommand("witness") + placeOf("w1"));
+        start("w1");
+        awaitVoters(2);
+
+        operator = operator.replace(":" + clientPorts.get("m1"), ":" + clientPorts.get("w1"));
+        succeed("cluster remove m1" + operator);
+        Objects.requireNonNull(processes.get("m1")).close();
+        String join = joinCommand("member");
+        Path keys = directory.resolve("m2/data/cluster/sealing.keys");
+        String place = placeOf("m2");
+
+        assertThat(run(join + placeOf("x1")).err()).contains("no member has the sealing keys");
+        assertThat(run(join + place).err()).contains("Copy your saved file to " + keys);
+        assertThat(succeed("cluster list" + operator)).doesNotContain("x1", "m2");
+        assertThat(succeed("store member list" + operator)).doesNotContain("learner");
+        assertThat(directory.resolve("m2/node.yaml")).doesNotExist();
+        assertThat(keys.resolveSibling("machine.pem")).doesNotExist();
+        PrivateFiles.replace(keys, "not a key".getBytes(UTF_8));
+        assertThat(run(join + place).err()).contains(keys.toString(), "one key per line");
+
+        PrivateFiles.replace(keys, Files.readAllBytes(directory.resolve("m1/data/cluster/sealing.keys")));
+        succeed(join + place);
+        String node = joinCommand("node") + placeOf("n1");
+        assertThat(run(node).err()).contains("Start or restart one of m2");
+        start("m2");
+        awaitVoters(2);
+        succeed(node);
+        assertThat(directory.resolve("n1/data/cluster/sealing.keys")).hasSameBinaryContentAs(keys);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void theFirstSnapshotOfANewMemberIsNoProblem() throws Exception {
+        init();
+        succeed(joinCommand("witness") + placeOf("w1"));
+        start("w1");
+        awaitVoters(2);
+        String direct = operator.replace(":" + clientPorts.get("m1"), ":" + clientPorts.get("w1"));
+        Await.until(
+                "w1 to admit clients", () -> run("store put /joined 1" + direct).exitCode() == 0);
+
+        Path own = directory.resolve("credentials/cluster");
+        try (var socket = JdkClientTls.context(
+                        PemFile.read(own.resolve("ca.pem")),
+                        CertifiedKey.read(own.resolve("machine.pem"), own.resolve("machine.key")))
+                .getSocketFactory()
+                .createSocket("127.0.0.1", Objects.requireNonNull(clientPorts.get("w1")))) {
+            socket.setSoTimeout(20_000);
+            socket.getOutputStream()
+                    .write("GET /metrics HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n\r\n".getBytes(UTF_8));
+            assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+                    .contains("\nheadgate_store_state_transfers_total 1");
+        }
+        assertThat(Objects.requireNonNull(processes.get("w1")).said()).doesNotContain("problem:");
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void withTooManyLearnersAJoinChangesNothing() throws Exception {
+        init();
+        for (int learner = 0; learner < 32; learner++) {
+            succeed("store member add --learner https://127.0.0.1:" + FreePorts.next() + operator);
+        }
+        String join = joinCommand("witness");
+
+        assertThat(run(join + placeOf("x1")).err()).contains("cannot have more voters or learners");
+        assertThat(succeed("cluster list" + operator)).doesNotContain("x1");
+
+        String learner = succeed("store member list" + operator)
+                .lines()
+                .filter(line -> line.contains("learner"))
+                .findFirst()
+                .orElseThrow();
+        succeed("store member remove " + learner.split(" ", -1)[0] + operator);
+        String place = placeOf("w1");
+        succeed(join + place);
+        succeed(join + place);
     }
 }

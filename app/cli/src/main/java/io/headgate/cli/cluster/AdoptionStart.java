@@ -7,7 +7,6 @@ import io.headgate.cli.node.PrivateCa;
 import io.headgate.component.config.MemberConfig;
 import io.headgate.etcd.EtcdClientTls;
 import io.headgate.etcd.EtcdStore;
-import io.headgate.fleet.secrets.SealingKeys;
 import io.headgate.member.enrolment.ClusterAdoption;
 import io.headgate.member.enrolment.EnrolledMachine;
 import io.headgate.member.enrolment.MachineCredentials;
@@ -71,12 +70,7 @@ final class AdoptionStart {
         } finally {
             Files.deleteIfExists(root);
         }
-        String keep = "";
-        if (founder.role().serves() && Files.notExists(node.sealingKeys())) {
-            PrivateFiles.replaceFor(
-                    node.directory(), node.sealingKeys(), (SealingKeys.generate() + "\n").getBytes(UTF_8));
-            keep = "Keep a copy of " + node.sealingKeys() + ".\n";
-        }
+        String keep = existing.ensureSealingKeys(node);
         contextInstaller.add(context);
         return existing.adopt(node) + keep + "Then, with " + contextInstaller
                 + ", create a token for each other machine, and run"

@@ -102,9 +102,6 @@ final class ClusterInitCommand implements Callable<Integer> {
                     spec.commandLine(), "--adopt cannot be combined with --restore or --sealing-keys");
         }
         if (ca != null) {
-            if (backup != null || sealingKeys != null) {
-                throw new ParameterException(spec.commandLine(), "--adopt cannot be combined with --restore");
-            }
             return ClusterCommand.reporting(spec, () -> AdoptionStart.run(options, ca, address, lifetime));
         }
         return ClusterCommand.reporting(spec, this::init);

@@ -4,8 +4,10 @@ import io.headgate.base.AddressText;
 import io.headgate.cli.CommandError;
 import io.headgate.cli.ProgressReporter;
 import io.headgate.configuration.yaml.TextFile;
+import io.headgate.fleet.secrets.SealingKeys;
 import io.headgate.member.StoreEndpoint;
 import io.headgate.member.enrolment.EnrolledMachine;
+import io.headgate.member.enrolment.EnrolmentCall.SealingNeed;
 import io.headgate.member.enrolment.JoinProcedure;
 import io.headgate.member.enrolment.JoinToken;
 import io.headgate.member.enrolment.MachineCredentials;
@@ -95,6 +97,7 @@ final class ClusterJoinCommand implements Callable<Integer> {
                     options.machine(options.name(), role, "", credentials),
                     credentials,
                     List.of(),
+                    SealingNeed.NONE,
                     /* handMade= */ null);
             installer.add(credentials);
             return joined + "Commands use it through " + installer + ".\n";
@@ -111,8 +114,20 @@ final class ClusterJoinCommand implements Callable<Integer> {
         CertifiedKey handMade = existing.certificate();
         MachineCredentials credentials = existing.prepareCredentials(options.data());
         var _ = existing.textWith(credentials);
-        return enrol(token, existing.machine(address(existing), credentials), credentials, List.of(), handMade)
-                + existing.adopt(credentials);
+        EnrolledMachine machine = existing.machine(address(existing), credentials);
+        String joined =
+                enrol(token, machine, credentials, List.of(), need(credentials, SealingNeed.OPTIONAL), handMade);
+        String keys = existing.ensureSealingKeys(credentials);
+        return joined + existing.adopt(credentials) + keys;
+    }
+
+    /** Returns {@code otherwise} unless the machine has sealing keys, or throws if their file is unusable. */
+    private static SealingNeed need(MachineCredentials credentials, SealingNeed otherwise) throws IOException {
+        if (Files.notExists(credentials.sealingKeys())) {
+            return otherwise;
+        }
+        var _ = SealingKeys.read(credentials.sealingKeys());
+        return SealingNeed.NONE;
     }
 
     private String joinAsNode(JoinToken token, MachineRole role, @Nullable ExistingNode existing) throws IOException {
@@ -132,11 +147,8 @@ final class ClusterJoinCommand implements Callable<Integer> {
                 : existing.machine(address(existing), credentials);
         // A node that has joined before may be running.
         List<Integer> ports = credentials.isInstalled() ? List.of() : options.listeningPorts(role);
-        String joined = enrol(token, machine, credentials, ports, /* handMade= */ null);
-        if (existing == null && role.serves() && Files.notExists(credentials.sealingKeys())) {
-            throw new IOException("no member has the sealing keys. Copy your saved file to " + credentials.sealingKeys()
-                    + " with mode 600, and repeat this command.");
-        }
+        SealingNeed sealing = need(credentials, existing == null ? SealingNeed.REQUIRED : SealingNeed.OPTIONAL);
+        String joined = enrol(token, machine, credentials, ports, sealing, /* handMade= */ null);
         installer.writeNodeFile(machine, credentials, AddressText.of(resolved()));
         return joined + "Start it with:\n  " + options.startCommand() + "\n";
     }
@@ -146,6 +158,7 @@ final class ClusterJoinCommand implements Callable<Integer> {
             EnrolledMachine machine,
             MachineCredentials credentials,
             List<Integer> ports,
+            SealingNeed sealing,
             @Nullable CertifiedKey handMade)
             throws IOException {
         try (ProgressReporter work = ProgressReporter.on(spec)) {
@@ -156,7 +169,7 @@ final class ClusterJoinCommand implements Callable<Integer> {
                             machine,
                             handMade,
                             warning -> CommandError.say(spec, "warning: " + warning))
-                    .run(credentials, ports);
+                    .run(credentials, ports, sealing);
         }
         return machine.name() + " joined as a " + machine.role() + ". ";
     }

@@ -19,6 +19,7 @@ import io.headgate.pki.TrustedCas;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -128,6 +129,24 @@ record ExistingNode(Path file, NodeFile node) {
             Files.createSymbolicLink(credentials.sealingKeys(), keys.file().toAbsolutePath());
         }
         return credentials;
+    }
+
+    /**
+     * Generates the sealing keys on the first adopted member that serves traffic, if the cluster has had none. Returns
+     * what the operator has to do about the keys.
+     */
+    String ensureSealingKeys(MachineCredentials credentials) throws IOException {
+        Path keys = credentials.sealingKeys();
+        if (!role().serves() || Files.exists(keys)) {
+            return "";
+        }
+        if (role() == MachineRole.NODE) {
+            return "No adopted member has sealing keys. If the cluster gets some later, copy their file here, and set"
+                    + " node.sealing-keys.\n";
+        }
+        PrivateFiles.replaceFor(
+                credentials.directory(), keys, (SealingKeys.generate() + "\n").getBytes(StandardCharsets.UTF_8));
+        return "Keep a copy of " + keys + ".\n";
     }
 
     /** Returns the file's text with the new credentials, or throws if the file cannot be edited. */

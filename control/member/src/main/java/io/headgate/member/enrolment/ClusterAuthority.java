@@ -2,8 +2,10 @@ package io.headgate.member.enrolment;
 
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.member.enrolment.EnrolmentCall.Grant;
+import io.headgate.member.enrolment.EnrolmentCall.SealingNeed;
 import io.headgate.pki.CertificateText;
 import io.headgate.pki.SealedBox;
+import io.headgate.replica.RunningMember;
 import io.headgate.store.Member;
 import io.headgate.store.auth.AuthState;
 import java.io.IOException;
@@ -26,6 +28,7 @@ public final class ClusterAuthority {
     public static final int MAX_TOKEN_USES = 10_000;
 
     static final String REMOVED = "this machine was removed from the cluster";
+    static final String NO_SEALING_KEYS = "no member has the sealing keys";
 
     private final SecureRandom random = new SecureRandom();
     private final Member member;
@@ -99,6 +102,9 @@ public final class ClusterAuthority {
             throw new EnrolmentRejected(
                     name + " is a member of the store. Pass its node file with --file, or choose another --name.");
         }
+        if (accounts.lacksMember(machine) && !RunningMember.canAddMember(member.members())) {
+            throw new EnrolmentRejected(MachineAccounts.TOO_MANY);
+        }
         return state;
     }
 
@@ -108,9 +114,9 @@ public final class ClusterAuthority {
         }
     }
 
-    Grant join(JoinToken token, EnrolledMachine machine, @Nullable X509Certificate presented)
+    Grant join(JoinToken token, EnrolledMachine machine, SealingNeed sealing, @Nullable X509Certificate presented)
             throws GeneralSecurityException {
-        String sealingKeys = sealingKeysFor(machine, check(token, machine, presented));
+        String sealingKeys = sealingKeysFor(machine, sealing, check(token, machine, presented));
         EnrolmentState after = repository.update(state -> {
             EnrolmentState joined = shareCa(state.join(token, machine, Instant.now()), machine);
             return presented != null && state.isHandMade(presented)
@@ -121,10 +127,10 @@ public final class ClusterAuthority {
         return grant(after, issue(after, machine), sealingKeys);
     }
 
-    /** Returns null if the machine needs none, or no member can have them. A witness leaves the call to a member. */
-    private @Nullable String sealingKeysFor(EnrolledMachine machine, EnrolmentState state)
+    /** Returns null if the machine can do without them. A witness leaves the call to a member. */
+    private @Nullable String sealingKeysFor(EnrolledMachine machine, SealingNeed need, EnrolmentState state)
             throws GeneralSecurityException {
-        if (!machine.role().serves()) {
+        if (!machine.role().serves() || need == SealingNeed.NONE) {
             return null;
         }
         try {
@@ -136,9 +142,12 @@ public final class ClusterAuthority {
                     .map(EnrolledMachine::name)
                     .toList();
             if (holders.isEmpty() || holders.equals(List.of(self))) {
+                if (need == SealingNeed.REQUIRED) {
+                    throw new EnrolmentRejected(NO_SEALING_KEYS);
+                }
                 return null;
             }
-            throw EnrolmentRejected.here(self + " does not have the sealing keys. Start one of "
+            throw EnrolmentRejected.here(self + " does not have the sealing keys. Start or restart one of "
                     + String.join(", ", holders) + ", or remove those that are gone");
         }
     }

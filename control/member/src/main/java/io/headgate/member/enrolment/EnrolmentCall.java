@@ -38,7 +38,16 @@ public sealed interface EnrolmentCall<R> {
     /** The reason for each unreachable port, the cluster's members, and whether the machine has joined before. */
     record Probed(List<String> failures, List<EnrolledMachine> members, boolean known) {}
 
-    record Join(JoinToken token, EnrolledMachine machine) implements EnrolmentCall<Grant> {
+    /** A joining machine's need for the fleet's sealing keys. */
+    enum SealingNeed {
+        /** It has them, or serves no traffic. */
+        NONE,
+        /** It already runs without them, and may continue so if no member can have them. */
+        OPTIONAL,
+        REQUIRED
+    }
+
+    record Join(JoinToken token, EnrolledMachine machine, SealingNeed sealing) implements EnrolmentCall<Grant> {
         @Override
         public Class<Grant> responseType() {
             return Grant.class;

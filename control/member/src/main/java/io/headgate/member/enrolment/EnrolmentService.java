@@ -175,8 +175,8 @@ public final class EnrolmentService implements ClientGate, AutoCloseable {
         return switch (call) {
             case EnrolmentCall.Hello _ -> greeting();
             case EnrolmentCall.Probe probe -> probe(probe, client, certificate);
-            case EnrolmentCall.Join(var token, var machine) -> {
-                Grant grant = authority.join(token, machine, certificate);
+            case EnrolmentCall.Join(var token, var machine, var sealing) -> {
+                Grant grant = authority.join(token, machine, sealing, certificate);
                 audit.accept(machine.role() + " " + machine.name() + " joined from " + AddressText.of(client) + " with "
                         + token);
                 yield grant;

@@ -2,6 +2,7 @@ package io.headgate.member.enrolment;
 
 import io.headgate.base.AddressText;
 import io.headgate.member.enrolment.EnrolmentCall.Greeting;
+import io.headgate.member.enrolment.EnrolmentCall.SealingNeed;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.pki.JdkClientTls;
 import io.headgate.pki.PemFile;
@@ -75,7 +76,7 @@ public final class JoinProcedure {
      *
      * @param ports those at which the members must reach this machine; they must be free
      */
-    public void run(MachineCredentials credentials, List<Integer> ports) throws IOException {
+    public void run(MachineCredentials credentials, List<Integer> ports, SealingNeed sealing) throws IOException {
         checkVersion();
         List<ServerSocket> listeners = new ArrayList<>();
         List<String> reachable = new ArrayList<>();
@@ -98,7 +99,14 @@ public final class JoinProcedure {
                 listener.close();
             }
         }
-        credentials.install(client.call(reachable, new EnrolmentCall.Join(token, machine)));
+        try {
+            credentials.install(client.call(reachable, new EnrolmentCall.Join(token, machine, sealing)));
+        } catch (EnrolmentRejected e) {
+            throw ClusterAuthority.NO_SEALING_KEYS.equals(e.getMessage())
+                    ? new EnrolmentRejected(e.getMessage() + ". Copy your saved file to " + credentials.sealingKeys()
+                            + " with mode 600, and repeat this command.")
+                    : e;
+        }
         for (String member : reachable) {
             try {
                 // This proves the certificate, and the member admits it from then on.
@@ -125,7 +133,8 @@ public final class JoinProcedure {
             throw new IOException(e.getMessage() + ". Use the address that headgate cluster token create prints.", e);
         }
         Optional<String> tooOld = RunningMember.cannotJoin(greeting.format());
-        if (tooOld.isPresent()) {
+        // Only the store's members read its format.
+        if (machine.role().votes() && tooOld.isPresent()) {
             throw new EnrolmentRejected(tooOld.get());
         }
         if (!greeting.version().equals(BuildInfo.version())) {

@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 final class MachineAccounts {
     private static final long TIMEOUT_SECONDS = 5;
 
+    static final String TOO_MANY = "the store cannot have more voters or learners. Start or remove the learners that"
+            + " headgate store member list shows, or join with the role node.";
+
     /** The failures that mean that an earlier attempt has made the change. */
     private static final Set<AuthFailure> DONE =
             Set.of(AuthFailure.USER_EXISTS, AuthFailure.ROLE_EXISTS, AuthFailure.USER_NOT_FOUND);
@@ -86,9 +89,14 @@ final class MachineAccounts {
                     .filter(other -> !other.equals(role))
                     .forEach(other -> change(new AuthChange.RevokeRole(machine.name(), other)));
         }
-        if (machine.role().votes() && memberOf(machine).isEmpty()) {
+        if (lacksMember(machine)) {
             await(member.change(new MembershipChange.Add(List.of(machine.peerUrl()), /* learner= */ false)));
         }
+    }
+
+    /** Returns whether {@link #add} would add a member to the store. */
+    boolean lacksMember(EnrolledMachine machine) {
+        return machine.role().votes() && memberOf(machine).isEmpty();
     }
 
     void remove(EnrolledMachine machine) {
@@ -129,8 +137,7 @@ final class MachineAccounts {
             if (e.getCause() instanceof ChangeRefused refused) {
                 throw new EnrolmentRejected(
                         refused.reason() == ChangeRefused.Reason.TOO_MANY
-                                ? "the store cannot have more members or learners."
-                                        + " Start or remove those that have joined."
+                                ? TOO_MANY
                                 : String.valueOf(refused.getMessage()));
             }
             throw EnrolmentRejected.here("the store did not make the change: " + ConnectionFailure.root(e));

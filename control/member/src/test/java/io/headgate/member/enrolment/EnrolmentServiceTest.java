@@ -4,14 +4,23 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.headgate.base.Json;
+import io.headgate.member.enrolment.EnrolmentCall.SealingNeed;
+import io.headgate.pki.JdkClientTls;
+import io.headgate.pki.PemFile;
 import io.headgate.store.EphemeralMember;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -94,7 +103,9 @@ final class EnrolmentServiceTest {
 
     @Test
     void aMachineCannotTakeTheNameOfAUserOfTheStore() throws IOException {
-        assertThat(respond(new EnrolmentCall.Join(token(MachineRole.NODE), machine("root", MachineRole.NODE)).encode()))
+        assertThat(respond(new EnrolmentCall.Join(
+                                token(MachineRole.NODE), machine("root", MachineRole.NODE), SealingNeed.NONE)
+                        .encode()))
                 .contains("is a user of the store");
     }
 
@@ -103,9 +114,68 @@ final class EnrolmentServiceTest {
         Files.writeString(directory.resolve("ephemeral/sealing.keys"), "the keys");
         for (MachineRole role : List.of(MachineRole.NODE, MachineRole.CLIENT, MachineRole.GUARD)) {
             var credentials = new MachineCredentials(directory.resolve(role.toString()));
-            credentials.install(
-                    service.authority().join(token(role), machine(role.toString(), role), /* presented= */ null));
+            credentials.install(service.authority()
+                    .join(token(role), machine(role.toString(), role), SealingNeed.REQUIRED, /* presented= */ null));
             assertThat(Files.exists(credentials.sealingKeys())).isEqualTo(role == MachineRole.NODE);
+        }
+    }
+
+    @Test
+    void withoutSealingKeysAJoinThatRequiresThemKeepsItsToken() throws IOException {
+        JoinToken token = token(MachineRole.NODE);
+        assertThat(respond(
+                        new EnrolmentCall.Join(token, machine("a", MachineRole.NODE), SealingNeed.REQUIRED).encode()))
+                .isEqualTo("rejected\nno member has the sealing keys");
+        assertThat(respond(
+                        new EnrolmentCall.Join(token, machine("b", MachineRole.NODE), SealingNeed.OPTIONAL).encode()))
+                .startsWith("ok");
+    }
+
+    @Test
+    void aNewerFormatRejectsOnlyVotersAndAnotherVersionWarns() throws Exception {
+        var own = new MachineCredentials(directory.resolve("ephemeral"));
+        String ca = new EnrolmentRepository(member).local().newestCa().certificate();
+        try (ServerSocket newer = JdkClientTls.context(PemFile.read(own.authorities()), own.read())
+                .getServerSocketFactory()
+                .createServerSocket(0, 0, CALLER)) {
+            Thread.ofVirtual().start(() -> greetAsNewerRelease(newer, ca));
+            for (MachineRole role : MachineRole.values()) {
+                List<String> warnings = new ArrayList<>();
+                var credentials = new MachineCredentials(directory.resolve("new"));
+                var join = new JoinProcedure(
+                        "127.0.0.1:" + newer.getLocalPort(),
+                        token(role),
+                        machine("new", role),
+                        /* handMade= */ null,
+                        warnings::add);
+
+                assertThatThrownBy(() -> join.run(credentials, List.of(), SealingNeed.NONE))
+                        .hasMessageContaining(role.votes() ? "has format 999, but this release" : "got the token");
+                assertThat(warnings).hasSize(role.votes() ? 0 : 1).allMatch(line -> line.contains("version 99.0.0"));
+            }
+        }
+    }
+
+    /** Responds to greetings, and rejects all other calls, until the socket is closed. */
+    private static void greetAsNewerRelease(ServerSocket server, String ca) {
+        while (!server.isClosed()) {
+            try (Socket client = server.accept()) {
+                var in = new DataInputStream(client.getInputStream());
+                in.skipNBytes(Integer.BYTES);
+                var now = new EnrolmentCall.Greeting(
+                        List.of(ca), Instant.now().toEpochMilli(), "99.0.0", /* format= */ 999);
+                byte[] response = (EnrolmentCall.decode(in.readNBytes(in.readInt())) instanceof EnrolmentCall.Hello
+                                ? "ok\n" + Json.line(now)
+                                : "rejected\ngot the token")
+                        .getBytes(UTF_8);
+                client.getOutputStream()
+                        .write(ByteBuffer.allocate(Integer.BYTES + response.length)
+                                .putInt(response.length)
+                                .put(response)
+                                .array());
+            } catch (IOException _) {
+                // The test has ended, or its client reports the failure.
+            }
         }
     }
 }
