@@ -33,6 +33,7 @@
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-certificates</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-delivery</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-autoscale</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-rollout</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-kubernetes</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-importer</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-failover</artifactId></dependency>

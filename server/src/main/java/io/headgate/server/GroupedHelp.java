@@ -18,14 +18,14 @@ final class GroupedHelp extends Help {
     /** {@code MainTest} checks that this lists every command, and that the help fits a terminal of 80 by 24. */
     private static final String COMMANDS = """
             Get started:
-              run                      Serve a configuration file
-              check                    Validate configuration files
+              run, check               Serve a configuration file; validate one
               import                   Translate an nginx, HAProxy or Caddy configuration
               status                   Show the status of a running node
               demo                     Watch a site fail and recover, on this machine
             Configure a cluster:
               apply, diff, get, wait   Change, compare, print or wait for the configuration
               history, why, rollback   List, explain or undo changes
+              rollout                  Follow, pause, promote or abort a staged change
               cluster, nodes, context  Create a cluster; list its nodes; select one
               certs, token, secret     Manage certificates, admin tokens, the nodes' secret
             Manage traffic and data:

@@ -29,6 +29,7 @@ import io.headgate.cli.node.RunCommand;
 import io.headgate.cli.node.SecretCommand;
 import io.headgate.cli.node.StatusCommand;
 import io.headgate.cli.node.TokenCommand;
+import io.headgate.cli.rollout.RolloutCommand;
 import io.headgate.cli.scale.ScaleCommand;
 import io.headgate.cli.sql.SqlCommand;
 import io.headgate.cli.store.StoreCommand;
@@ -86,6 +87,7 @@ public final class Main {
             entry("undrain", DrainCommand::undrain),
             entry("version", () -> new CommandLine(new VersionCommand())),
             entry("wait", () -> new CommandLine(new WaitCommand())),
+            entry("rollout", () -> new CommandLine(new RolloutCommand())),
             entry("why", () -> new CommandLine(new WhyCommand()))));
 
     private Main() {}

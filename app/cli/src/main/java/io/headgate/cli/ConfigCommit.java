@@ -21,8 +21,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -32,6 +34,7 @@ import picocli.CommandLine.Option;
  * wait for the nodes.
  */
 public final class ConfigCommit {
+    private static final Duration DEFAULT_WAIT = Duration.ofSeconds(10);
     private static final DurationBounds WAIT = new DurationBounds(Duration.ZERO, Duration.ofHours(1));
 
     @Mixin
@@ -47,15 +50,16 @@ public final class ConfigCommit {
             names = "--force",
             description = "Apply the change even if it leaves a host without endpoints for new clients, drains the"
                     + " last site, mixes an import with other objects, or removes a subscription with undelivered"
-                    + " events, which are then discarded.")
+                    + " events, which are then discarded. Also retries a change that was rolled back.")
     private boolean force;
 
     @Option(
             names = "--wait",
             paramLabel = "DURATION",
             converter = DurationConverter.class,
-            description = "How long to wait for every node to serve the change; 0 does not wait (default: 10s).")
-    private Duration wait = Duration.ofSeconds(10);
+            description = "How long to wait for every node to serve the change; 0 does not wait (default: 10s, or until"
+                    + " the end of a rollout).")
+    private @Nullable Duration wait;
 
     public StoreClientOptions client() {
         return client;
@@ -71,7 +75,16 @@ public final class ConfigCommit {
                 shared, ConfigFiles.elsewhere(folder), new BacklogGuard(client.access(), client.timeout()));
     }
 
-    Attribution signature(String otherwise) {
+    /** Returns the value of {@code --wait}, after validating it; null if it was not given. */
+    public @Nullable Duration requestedWait() {
+        if (wait != null) {
+            client.check("--wait", wait, WAIT);
+        }
+        return wait;
+    }
+
+    /** Attributes the change, with the user's message or else with {@code otherwise}. */
+    public Attribution signature(String otherwise) {
         return signed(message.isEmpty() ? otherwise : message);
     }
 
@@ -93,22 +106,40 @@ public final class ConfigCommit {
      */
     public int run(Path folder, String message, BiFunction<ConfigEditor, Attribution, Outcome> change)
             throws InterruptedException {
-        client.check("--wait", wait, WAIT);
+        return run(folder, message, change, (_, _) -> List.of());
+    }
+
+    /** Like {@link #run(Path, String, BiFunction)}, and prints the notes that {@code after} returns for the result. */
+    public int run(
+            Path folder,
+            String message,
+            BiFunction<ConfigEditor, Attribution, Outcome> change,
+            BiFunction<Store, Outcome, List<String>> after)
+            throws InterruptedException {
+        var _ = requestedWait();
         return client.withStore(store -> {
-            var shared = new ConfigRepository(store);
-            var editor = editor(shared, folder);
-            Outcome outcome = change.apply(editor, signature(message));
-            outcome.warnings().forEach(warning -> client.warn(warning.toString()));
-            if (outcome.after().number() == outcome.before().number()) {
-                client.print("revision " + outcome.after().number() + ": nothing to change\n", outcome.after());
-                return CommandLine.ExitCode.OK;
-            }
-            client.print(
-                    "revision " + outcome.after().number() + "\n" + ConfigDiff.text(outcome.diffs()), outcome.diffs());
-            int exitCode = await(client, store, outcome.after().number(), wait);
-            shared.collectGarbage(outcome.after());
-            return exitCode;
+            Outcome outcome = change.apply(editor(new ConfigRepository(store), folder), signature(message));
+            return report(store, outcome, after.apply(store, outcome));
         });
+    }
+
+    /** Prints a committed change, waits for the nodes, and returns the exit code. */
+    public int report(Store store, Outcome outcome, List<String> notes) throws InterruptedException {
+        warn(outcome, notes);
+        if (outcome.after().number() == outcome.before().number()) {
+            client.print("revision " + outcome.after().number() + ": nothing to change\n", outcome.after());
+            return CommandLine.ExitCode.OK;
+        }
+        client.print("revision " + outcome.after().number() + "\n" + ConfigDiff.text(outcome.diffs()), outcome.diffs());
+        int exitCode = await(client, store, outcome.after().number(), Objects.requireNonNullElse(wait, DEFAULT_WAIT));
+        new ConfigRepository(store).collectGarbage(outcome.after());
+        return exitCode;
+    }
+
+    /** Prints the warnings of a change, and further notes. */
+    public void warn(Outcome outcome, List<String> notes) {
+        outcome.warnings().forEach(warning -> client.warn(warning.toString()));
+        notes.forEach(client::warn);
     }
 
     /**

@@ -191,7 +191,7 @@ public final class StoreClientOptions {
     }
 
     /** Reports on a terminal what the command is waiting for, until the returned reporter is closed. */
-    ProgressReporter waiting(Supplier<String> words) {
+    public ProgressReporter waiting(Supplier<String> words) {
         return ProgressReporter.watched(spec, words);
     }
 

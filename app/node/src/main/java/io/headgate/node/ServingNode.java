@@ -17,6 +17,7 @@ import io.headgate.configuration.filter.spi.FilterProvider;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.delivery.node.DeliveryComponent;
+import io.headgate.fleet.SharedConfigSource;
 import io.headgate.handover.HandoverClient;
 import io.headgate.kubernetes.node.KubernetesComponent;
 import io.headgate.kubernetes.node.KubernetesSettings;
@@ -37,10 +38,13 @@ import io.headgate.proxy.l4.UdpSessionHandover;
 import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.ratelimit.node.QuotaComponent;
 import io.headgate.ratelimit.node.RateLimitComponent;
+import io.headgate.rollout.analysis.NodeCounters;
+import io.headgate.rollout.node.RolloutComponent;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,11 +125,19 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             components.add(new AccessLogComponent(proxy, context.tasks()));
             components.add(new FleetComponent(context));
             components.add(new SitesComponent(context, dns));
+            SharedConfigSource shared = context.shared();
+            if (shared != null) {
+                components.add(new RolloutComponent(context, shared, () -> counters(dns)));
+            }
             kubernetes = cluster == null ? null : KubernetesComponent.addTo(components, cluster, context);
         } catch (RuntimeException | Error failed) {
             components.close();
             throw failed;
         }
+    }
+
+    private NodeCounters counters(DnsNode dns) {
+        return new NodeCounters(proxy.stats(), dns.counters(), admin.whyUnready() == null, Instant.now());
     }
 
     public NodeComponents components() {

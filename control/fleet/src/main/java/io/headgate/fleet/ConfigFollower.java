@@ -45,6 +45,8 @@ public final class ConfigFollower implements AutoCloseable {
     /** Bounds the memory and the log lines that unparsable records can take. */
     private static final int MAX_LOGGED_KEYS = 100;
 
+    private static final Bytes ROLLOUT_KEYS = Bytes.of(ConfigRepository.ROLLOUT_ROOT);
+
     private final NodeIdentity node;
     private final EventLog events;
     private final TaskSupervisor tasks;
@@ -77,6 +79,9 @@ public final class ConfigFollower implements AutoCloseable {
     interface Owner {
         /** Receives a newer configuration. */
         void accept(LocalConfigCopy newest);
+
+        /** Signals that the keys that direct rollouts may have been written. Called on any thread. */
+        default void onRolloutNotice() {}
 
         /** Receives the reports of all live nodes. */
         void onNodes(List<NodeReport> nodes);
@@ -205,8 +210,13 @@ public final class ConfigFollower implements AutoCloseable {
                 if (update != null) {
                     watched.set(update);
                 }
+                if (changes.stream().anyMatch(change -> change.current().key().startsWith(ROLLOUT_KEYS))) {
+                    owner.onRolloutNotice();
+                    pollNow();
+                }
             });
             watches.watch(SecretRepository.CHANGES, _ -> pollNow());
+            owner.onRolloutNotice();
             sync = new ConfigSync(node.name(), store, List.of(), new SecureRandom(), tasks);
         }
 

@@ -66,6 +66,7 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
     private final Runnable onChange;
     private final ConfigFollower follower;
     private final LocalCopyWriter copyWriter;
+    private final CandidateSlot candidates;
     private final NodeKeyring secrets = new NodeKeyring(this::onSecretsChanged);
 
     /** The numbers of the secrets in use; null until the first is loaded. Guarded by this. */
@@ -88,7 +89,13 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
     /** The content of {@link #read}; null if that is invalid. */
     private @Nullable Configuration parsed;
 
-    /** The copy from the data directory, until it has been read or another is active. */
+    /** Whether the node has rejected the revision that it read last without a candidate. */
+    private boolean isRevisionRejected;
+
+    /** Whether the last accepted revision has been tried since a candidate was last activated. */
+    private boolean hasFallenBack;
+
+    /** The copy to serve if the newest one is rejected, until it has been read or another is active. */
     private @Nullable LocalConfigCopy saved;
 
     /**
@@ -122,6 +129,7 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
         this.events = events;
         this.onChange = onChange;
         this.isStandby = isStandby;
+        candidates = new CandidateSlot(onChange);
         LocalConfigCopy kept = LocalConfigCopy.load(data).orElse(null);
         copyWriter = new LocalCopyWriter(data, kept, SAVE_DELAY, tasks, events);
         if (kept != null) {
@@ -149,6 +157,11 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
                 SharedConfigSource.this.notifyAll();
             }
             onChange.run();
+        }
+
+        @Override
+        public void onRolloutNotice() {
+            candidates.notice();
         }
 
         @Override
@@ -186,6 +199,11 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
     /** Has this node take part in another controller, from now on. */
     public void addController(SingletonController<?> controller) {
         follower.addController(controller);
+    }
+
+    /** Returns the slot through which a rollout has this node serve its candidate. */
+    public CandidateSlot candidates() {
+        return candidates;
     }
 
     public FleetTraffic traffic() {
@@ -337,7 +355,13 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
     /** Returns whether there is a configuration that has not been read yet. */
     public boolean hasNext() {
         LocalConfigCopy copy = follower.newest();
-        return copy != null && (saved != null || !copy.equals(read));
+        return copy != null
+                && (saved != null || !copy.equals(read) || !Objects.equals(wanted(copy), candidates.loading()));
+    }
+
+    /** A node without an accepted revision would have nothing to revert to. */
+    private CandidateSlot.@Nullable Offer wanted(LocalConfigCopy copy) {
+        return activeCopy == null ? null : candidates.wanted(copy);
     }
 
     /** Waits until {@link #hasNext} is true, and returns false if the timeout expires first. */
@@ -364,12 +388,14 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
         if (copy == null) {
             throw new IllegalStateException("nothing to read (expected: awaitNext before)");
         }
+        CandidateSlot.Offer candidate = wanted(copy);
         LocalConfigCopy fallback = saved;
         if (fallback != null && fallback.revision().equals(copy.revision())) {
             saved = null;
         } else if (fallback != null && read != null) {
-            // The store responded before the first read, with a revision that this node has rejected.
+            // This node has rejected the newest revision, and serves nothing or a withdrawn candidate.
             copy = fallback.with(copy.drains());
+            candidate = null;
             saved = null;
             onChange.run();
         }
@@ -377,7 +403,7 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
         if (activeCopy == null) {
             traffic.starting(copy);
         }
-        ConfigResult result = reader.read(copy, opening, accepted);
+        ConfigResult result = reader.read(candidates.load(copy, candidate), opening, accepted);
         parsed = result instanceof ConfigResult.Valid(var configuration, var _) ? configuration : null;
         return result;
     }
@@ -400,27 +426,52 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
         if (copy == null) {
             return;
         }
-        LocalConfigCopy active = activeCopy;
         if (problems.isEmpty()) {
             reader.activated();
         }
         if (!isStandby) {
             deleteUnusedFiles();
         }
+        CandidateSlot.Offer candidate = candidates.loading();
+        candidates.ended(problems);
         if (problems.isEmpty()) {
-            Configuration configuration = Objects.requireNonNull(parsed);
-            saved = null;
-            traffic.activated(copy, configuration);
-            follower.report(follower.report()
-                    .serving(copy.revision(), Instant.now())
-                    .with(NodeReport.ZoneSerial.of(configuration)));
-            save(copy);
+            activated(copy, candidate);
+        } else if (candidate == null) {
+            rejected(copy, problems);
+        }
+    }
+
+    private void activated(LocalConfigCopy copy, CandidateSlot.@Nullable Offer candidate) {
+        Configuration configuration = Objects.requireNonNull(parsed);
+        LocalConfigCopy active = activeCopy;
+        saved = null;
+        traffic.activated(candidate == null ? copy : copy.with(candidate.id(), candidate.candidate()), configuration);
+        follower.report(follower.report()
+                .serving(copy.revision(), Instant.now())
+                .with(NodeReport.ZoneSerial.of(configuration)));
+        if (candidate == null) {
+            isRevisionRejected = false;
         } else {
-            traffic.rejected(copy);
-            follower.report(follower.report().rejecting(copy.revision(), problems));
-            if (active != null) {
-                save(active.with(copy.drains()));
-            }
+            hasFallenBack = false;
+        }
+        // A revision that works only with the candidate must not replace the last one that works alone.
+        save(isRevisionRejected && active != null ? active.with(copy.drains()) : copy);
+    }
+
+    private void rejected(LocalConfigCopy copy, List<String> problems) {
+        LocalConfigCopy active = activeCopy;
+        isRevisionRejected = true;
+        traffic.rejected(copy);
+        follower.report(follower.report().rejecting(copy.revision(), problems));
+        if (active == null) {
+            return;
+        }
+        save(active.with(copy.drains()));
+        if (candidates.active() != null && !hasFallenBack) {
+            // Keeping the active configuration would keep a candidate that has been withdrawn.
+            hasFallenBack = true;
+            saved = active;
+            onChange.run();
         }
     }
 

@@ -24,6 +24,8 @@ public record NodeEvent(long id, Instant time, Kind kind, String message, Sequen
         WARM_UP,
         /** A configuration is in force. */
         APPLIED,
+        /** A staged rollout starts, advances or ends, or this node starts or stops serving its candidate. */
+        ROLLOUT,
         /** A configuration was refused; the one before stays in force. */
         REJECTED,
         /** Something wrong in a configuration, or worth a look. */

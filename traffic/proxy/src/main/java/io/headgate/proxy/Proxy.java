@@ -331,6 +331,11 @@ public final class Proxy implements AutoCloseable {
         prober.share(peers);
     }
 
+    /** Makes this node check the endpoints of these pools itself and keep the results, from the next swap on. */
+    public void unshareHealth(Set<String> pools) {
+        prober.unshare(pools);
+    }
+
     /** Notifies the prober that peer nodes have new results for these endpoints. Does not block. */
     public void peerHealthChanged(Set<HealthPeers.Endpoint> endpoints) {
         prober.peerHealthChanged(endpoints);

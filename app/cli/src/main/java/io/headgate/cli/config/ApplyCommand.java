@@ -1,6 +1,8 @@
 package io.headgate.cli.config;
 
 import io.headgate.cli.ConfigCommit;
+import io.headgate.cli.rollout.RolloutWatcher;
+import io.headgate.cli.rollout.StagingFlags;
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.objects.ConfigDiff;
 import io.headgate.configuration.objects.ConfigFiles;
@@ -8,12 +10,17 @@ import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.fleet.config.ConfigEditor.EditRequest;
 import io.headgate.fleet.config.ConfigEditor.Outcome;
 import io.headgate.fleet.config.ConfigRepository;
+import io.headgate.rollout.submit.ChangeSubmitter;
+import io.headgate.rollout.submit.StagingOptions;
+import io.headgate.rollout.submit.Submission;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,12 +32,16 @@ import picocli.CommandLine.Parameters;
         name = "apply",
         description = {
             "Apply configuration files to the shared configuration, atomically. Objects that are not in"
-                    + " the files are kept, unless --prune is set."
+                    + " the files are kept, unless --prune is set. With a rollout policy, the change reaches the nodes"
+                    + " in stages, and is rolled back if it does harm."
         },
         mixinStandardHelpOptions = true)
 public final class ApplyCommand implements Callable<Integer> {
     @Mixin
     private ConfigCommit commit = new ConfigCommit();
+
+    @Mixin
+    private StagingFlags staging = new StagingFlags();
 
     @Parameters(
             arity = "0..*",
@@ -82,15 +93,33 @@ public final class ApplyCommand implements Callable<Integer> {
         removed.forEach(name -> gone.add(ConfigObjectId.parse(name)));
         var edit = new EditRequest(read.objects(), gone, isWhole, base, commit.force()).withImport(read.hasImport());
         EditRequest wish = isCarrying ? edit.carrying(new CarryKey(commit.client())) : edit;
-        if (!isPreview) {
-            return commit.run(read.folder(), "", (editor, signature) -> editor.apply(wish, signature));
-        }
+        StagingOptions options = staging.options();
+        Duration wait = commit.requestedWait();
         return commit.client().withStore(store -> {
-            Outcome outcome =
-                    commit.editor(new ConfigRepository(store), read.folder()).preview(wish);
-            outcome.warnings().forEach(warning -> commit.client().warn(warning.toString()));
-            commit.client().print(ConfigDiff.text(outcome.diffs()), outcome.diffs());
-            return 0;
+            var submitter = new ChangeSubmitter(
+                    store, commit.editor(new ConfigRepository(store), read.folder()), ThreadLocalRandom.current());
+            if (isPreview) {
+                return print(submitter.preview(wish, options, commit.signature("")));
+            }
+            return switch (submitter.submit(wish, options, commit.signature(""))) {
+                case Submission.Direct(var outcome, var notes) -> commit.report(store, outcome, notes);
+                case Submission.Staged staged -> {
+                    var _ = print(staged);
+                    yield new RolloutWatcher(commit.client(), store).await(staged.rollout(), wait);
+                }
+            };
         });
+    }
+
+    private int print(Submission submission) {
+        Outcome outcome = submission.outcome();
+        commit.warn(outcome, submission.notes());
+        if (isPreview && submission instanceof Submission.Staged staged) {
+            commit.client()
+                    .warn("this change would be rolled out in stages of "
+                            + staged.rollout().request().bakeSeconds() + " s");
+        }
+        commit.client().print(ConfigDiff.text(outcome.diffs()), outcome.diffs());
+        return 0;
     }
 }

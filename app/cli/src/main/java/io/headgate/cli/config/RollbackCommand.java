@@ -1,6 +1,7 @@
 package io.headgate.cli.config;
 
 import io.headgate.cli.ConfigCommit;
+import io.headgate.rollout.submit.ChangeSubmitter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -28,6 +29,7 @@ public final class RollbackCommand implements Callable<Integer> {
         return commit.run(
                 Path.of("").toAbsolutePath(),
                 "rollback to revision " + revision,
-                (editor, signature) -> editor.rollback(revision, commit.force(), signature));
+                (editor, signature) -> editor.rollback(revision, commit.force(), signature),
+                (store, outcome) -> ChangeSubmitter.afterRollback(store, outcome, commit.signature("")));
     }
 }

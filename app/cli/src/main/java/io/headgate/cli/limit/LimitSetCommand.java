@@ -2,6 +2,7 @@ package io.headgate.cli.limit;
 
 import io.headgate.cli.ConfigCommit;
 import io.headgate.fleet.config.ConfigChange;
+import io.headgate.rollout.submit.ChangeSubmitter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -65,7 +66,8 @@ final class LimitSetCommand implements Callable<Integer> {
         return commit.run(
                 Path.of("").toAbsolutePath(),
                 "limit set " + name + " " + String.join(" ", values),
-                (editor, signature) -> editor.apply(List.of(change), commit.force(), signature));
+                (editor, signature) -> editor.apply(List.of(change), commit.force(), signature),
+                (_, outcome) -> ChangeSubmitter.notesOnDirect(outcome));
     }
 
     private @Nullable Integer burst(String text) {

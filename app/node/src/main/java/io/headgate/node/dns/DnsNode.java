@@ -396,6 +396,12 @@ public final class DnsNode implements NodeComponent {
         });
     }
 
+    /** Returns the counters of each address; empty without DNS. */
+    public Map<InetSocketAddress, DnsListenerStats> counters() {
+        Running serving = running;
+        return serving == null ? Map.of() : serving.server.stats();
+    }
+
     /** See {@link SiteHealthTracker#failingSites}; empty without DNS. */
     public Set<String> failingSites() {
         return askIfRunning(Set.of(), serving -> serving.watch.failingSites());

@@ -1,6 +1,7 @@
 package io.headgate.configuration.model;
 
 import io.headgate.configuration.outbound.OutboundProxyConfig;
+import io.headgate.configuration.rollout.RolloutPolicy;
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.SourcePosition;
 import java.time.Duration;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param listeners no two on overlapping addresses
  * @param hosts no two with the same {@link HostConfig#id}, or with the same name on one listener
  * @param pools names are unique
+ * @param rollout null if changes apply directly
  */
 public record Configuration(
         SourcePosition source,
@@ -43,7 +45,8 @@ public record Configuration(
         @Nullable DeliveryConfig delivery,
         List<ListenerConfig> listeners,
         List<HostConfig> hosts,
-        List<PoolConfig> pools) {
+        List<PoolConfig> pools,
+        @Nullable RolloutPolicy rollout) {
 
     public static final DurationBounds ANNOUNCE = new DurationBounds(Duration.ZERO, Duration.ofMinutes(10));
     public static final Duration DEFAULT_ANNOUNCE = Duration.ofSeconds(5);
@@ -58,6 +61,40 @@ public record Configuration(
         ANNOUNCE.check("announce", announce);
         DRAIN.check("drain", drain);
         TUNNEL_DRAIN.check("tunnel-drain", tunnelDrain);
+    }
+
+    /** Creates a configuration without a rollout policy. */
+    public Configuration(
+            SourcePosition source,
+            NamedObjects objects,
+            @Nullable AdminConfig admin,
+            @Nullable SqlConfig sql,
+            @Nullable AccessLogConfig accessLog,
+            @Nullable OutboundProxyConfig outboundProxy,
+            Duration announce,
+            Duration drain,
+            Duration tunnelDrain,
+            @Nullable DnsConfig dns,
+            @Nullable DeliveryConfig delivery,
+            List<ListenerConfig> listeners,
+            List<HostConfig> hosts,
+            List<PoolConfig> pools) {
+        this(
+                source,
+                objects,
+                admin,
+                sql,
+                accessLog,
+                outboundProxy,
+                announce,
+                drain,
+                tunnelDrain,
+                dns,
+                delivery,
+                listeners,
+                hosts,
+                pools,
+                /* rollout= */ null);
     }
 
     /** The named sites; empty means one unnamed site. */
@@ -100,7 +137,8 @@ public record Configuration(
                 delivery,
                 listeners,
                 hosts,
-                filled);
+                filled,
+                rollout);
     }
 
     public Configuration withSites(List<SiteConfig> sites) {
@@ -120,7 +158,8 @@ public record Configuration(
                 delivery,
                 listeners,
                 hosts,
-                pools);
+                pools,
+                rollout);
     }
 
     public Configuration withDns(DnsConfig other) {
@@ -138,7 +177,8 @@ public record Configuration(
                 delivery,
                 listeners,
                 hosts,
-                pools);
+                pools,
+                rollout);
     }
 
     /** The pool of that name. Linear time. */

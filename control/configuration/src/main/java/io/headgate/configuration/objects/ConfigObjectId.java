@@ -1,6 +1,7 @@
 package io.headgate.configuration.objects;
 
 import io.headgate.configuration.model.ObjectKind;
+import io.headgate.configuration.rollout.RolloutPolicy;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
@@ -14,6 +15,9 @@ import java.util.stream.Stream;
  * @param name the entry's key; empty for the whole of a top-level key
  */
 public record ConfigObjectId(String kind, String name) implements Comparable<ConfigObjectId> {
+    /** The rollout policy. */
+    public static final ConfigObjectId ROLLOUT = new ConfigObjectId(RolloutPolicy.KEY, "");
+
     private static final List<String> REGISTERED =
             ObjectKind.ALL.stream().map(ObjectKind::key).toList();
 
@@ -25,7 +29,7 @@ public record ConfigObjectId(String kind, String name) implements Comparable<Con
     private static final List<String> ORDER = Stream.of(
                     List.of("sites", "data-stores", "dns", "listeners", "hosts", "pools"),
                     REGISTERED,
-                    List.of("delivery", "admin", "sql", "access-log", "announce", "drain", "tunnel-drain"))
+                    List.of("delivery", "admin", "sql", "access-log", "announce", "drain", "tunnel-drain", "rollout"))
             .flatMap(List::stream)
             .distinct()
             .toList();

@@ -20,6 +20,7 @@ import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.model.NamedObjects;
 import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.model.SqlConfig;
+import io.headgate.configuration.rollout.RolloutPolicy;
 import io.headgate.configuration.ties.TieValidator;
 import io.headgate.configuration.tls.CertificateFiles;
 import io.headgate.configuration.tls.ClientAuthReader;
@@ -96,6 +97,7 @@ public final class TopLevelReader {
         var announce = top.duration("announce", Configuration.DEFAULT_ANNOUNCE, Configuration.ANNOUNCE);
         var drain = top.duration("drain", Configuration.DEFAULT_DRAIN, Configuration.DRAIN);
         var tunnelDrain = tunnelDrain(top, drain);
+        var rollout = top.read(RolloutPolicy.KEY, value -> value.object(section -> RolloutPolicy.read(section, sites)));
         var inquiries = new RateLimitListenerReader(limits, named.all(ObjectKind.LIMITS), files);
         var clientAuth = new ClientAuthReader(certificateFiles, sql == null ? null : sql.clientAuthority());
         var listenerTls = new ListenerTlsReader(objects.names(ObjectKind.ISSUERS), clientAuth);
@@ -162,7 +164,8 @@ public final class TopLevelReader {
                 delivery,
                 listenerConfigs,
                 hostConfigs,
-                poolConfigs);
+                poolConfigs,
+                rollout);
         if (delivery != null) {
             DeliveryValidator.validate(configuration, delivery, objects.entries(ObjectKind.SUBSCRIPTIONS), hostNames);
         }

@@ -25,6 +25,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The part of one edit of the shared configuration that concerns its carried files. Confined to one thread. */
@@ -61,14 +62,40 @@ final class CarriedFileEdit {
             ConfigRevision current,
             ConfigRevision source,
             ConfigEditor.@Nullable EditRequest request) {
+        this(
+                repository,
+                folder,
+                current,
+                source,
+                request,
+                ids(source).stream()
+                        .filter(id -> request == null || !request.removed().contains(id))
+                        .toList());
+    }
+
+    /** Returns an edit that only validates a difference, whose files are already packed. */
+    static CarriedFileEdit of(
+            ConfigRepository repository, Path folder, ConfigRevision current, ConfigRepository.Difference difference) {
+        List<ConfigObjectId> files = Stream.concat(ids(current).stream(), difference.written().keySet().stream())
+                .filter(id ->
+                        CarriedFileNames.isFile(id) && !difference.removed().contains(id))
+                .toList();
+        return new CarriedFileEdit(repository, folder, current, current, /* request= */ null, files);
+    }
+
+    private CarriedFileEdit(
+            ConfigRepository repository,
+            Path folder,
+            ConfigRevision current,
+            ConfigRevision source,
+            ConfigEditor.@Nullable EditRequest request,
+            List<ConfigObjectId> files) {
         this.repository = repository;
         this.folder = folder;
         this.current = current;
         this.source = source;
         Set<String> ownFiles = new HashSet<>();
-        ids(source).stream()
-                .filter(id -> request == null || !request.removed().contains(id))
-                .forEach(id -> names.add(id.name()));
+        files.forEach(id -> names.add(id.name()));
         if (request != null) {
             request.objects()
                     .values()

@@ -12,6 +12,7 @@ import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.configuration.objects.ConfigObjects;
 import io.headgate.configuration.read.ReferencedFiles;
 import io.headgate.configuration.read.TopLevelReader.Scope;
+import io.headgate.configuration.rollout.RolloutPolicy;
 import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.SourcePosition;
@@ -23,6 +24,7 @@ import io.headgate.fleet.carry.CarriedFileNames;
 import io.headgate.fleet.config.ConfigRepository.Difference;
 import io.headgate.store.Bytes;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -32,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -138,17 +141,14 @@ public final class ConfigEditor {
         }
     }
 
-    /**
-     * The outcome of an edit, before it is written.
-     *
-     * @param forced the new configuration if the change is forced; otherwise null
-     */
+    /** The outcome of an edit, before it is written. */
     private record Plan(
             ConfigRevision current,
             Difference difference,
             List<ConfigDiff> diffs,
             List<ConfigProblem> warnings,
-            @Nullable Configuration forced) {
+            Configuration next,
+            boolean isForced) {
         Plan with(CarriedFileEdit.FileChanges files) {
             SortedMap<ConfigObjectId, String> written = new TreeMap<>(difference.written());
             written.putAll(files.written());
@@ -159,12 +159,13 @@ public final class ConfigEditor {
                     new Difference(written, removed, difference.entries()),
                     Stream.concat(diffs.stream(), files.diffs().stream()).toList(),
                     Stream.concat(warnings.stream(), files.warnings().stream()).toList(),
-                    forced);
+                    next,
+                    isForced);
         }
 
         Plan writing(Map<Bytes, Bytes> entries) {
             var extended = new Difference(difference.written(), difference.removed(), entries);
-            return new Plan(current, extended, diffs, warnings, forced);
+            return new Plan(current, extended, diffs, warnings, next, isForced);
         }
 
         Outcome unwritten() {
@@ -239,6 +240,70 @@ public final class ConfigEditor {
                 .unwritten();
     }
 
+    /** Like {@link #preview}, and returns the edit in the form in which it can be staged. */
+    public ConfigProposal propose(EditRequest editRequest) {
+        Plan plan = plan(repository.newest(), editRequest, new Base(editRequest.base()));
+        Map<String, String> stable = texts(plan.current, changed(plan.difference));
+        return ConfigProposal.of(plan.unwritten(), Candidate.of(plan.difference, stable), plan.next, stable);
+    }
+
+    /** Returns the configuration of a revision; empty if it has none that this release accepts. */
+    public Optional<Configuration> configuration(ConfigRevision revision) {
+        var carried = new CarriedFileEdit(repository, files.folder(), revision, revision, /* request= */ null);
+        return revision.number() > 0 && read(pieces(revision), carried.files()) instanceof ConfigResult.Valid valid
+                ? Optional.of(valid.configuration())
+                : Optional.empty();
+    }
+
+    /**
+     * Commits a candidate as a revision.
+     *
+     * @param entries given the new revision's number, returns further keys to write with it
+     * @throws ConfigRejectedException if it conflicts with the newest revision, or is invalid with it
+     */
+    public Outcome promote(
+            Candidate candidate, boolean force, Attribution attribution, LongFunction<Map<Bytes, Bytes>> entries) {
+        return commit(
+                attribution,
+                current -> planPromotion(current, candidate, force).writing(entries.apply(current.number() + 1)));
+    }
+
+    /** Like {@link #promote}, but writes nothing. */
+    public Outcome previewPromotion(Candidate candidate, boolean force) {
+        return planPromotion(repository.newest(), candidate, force).unwritten();
+    }
+
+    private Plan planPromotion(ConfigRevision current, Candidate candidate, boolean force) {
+        Map<String, String> stable = texts(current, candidate.objects());
+        List<String> conflicts = candidate.conflicts(stable);
+        if (!conflicts.isEmpty()) {
+            throw new ConfigRejectedException(
+                    List.of("a later revision has changed " + ProblemCollector.listed(conflicts)));
+        }
+        Difference difference = candidate.on(stable);
+        SortedMap<ConfigObjectId, Piece> before = pieces(current);
+        SortedMap<ConfigObjectId, Piece> next = new TreeMap<>(before);
+        next.keySet().removeAll(difference.removed());
+        difference.written().forEach((id, text) -> {
+            if (!CarriedFileNames.isFile(id)) {
+                next.put(id, new Piece(ConfigObjects.member(id.toString(), text), text));
+            }
+        });
+        var carried = CarriedFileEdit.of(repository, files.folder(), current, difference);
+        Plan plan = plan(current, before, next, carried, force, List.of());
+        return new Plan(current, difference, plan.diffs, plan.warnings, plan.next, force);
+    }
+
+    /** Returns the texts of those of the objects that the revision has, by id. */
+    private Map<String, String> texts(ConfigRevision revision, Collection<ConfigObjectId> ids) {
+        Map<String, String> texts = new HashMap<>();
+        List<ConfigObjectId> existing = ids.stream()
+                .filter(id -> revision.objects().containsKey(id.toString()))
+                .toList();
+        repository.texts(revision, existing).forEach((id, text) -> texts.put(id.toString(), text));
+        return texts;
+    }
+
     /**
      * Creates a revision that equals an earlier one, except that the current drains are kept.
      *
@@ -305,9 +370,9 @@ public final class ConfigEditor {
                 });
         Plan plan = last[0];
         List<ConfigProblem> warnings = new ArrayList<>(plan.warnings);
-        if (plan.forced != null) {
+        if (plan.isForced) {
             var at = SourcePosition.wholeFile("revision " + after.number());
-            for (String note : guard.discard(changed(plan.difference), plan.forced, after.number())) {
+            for (String note : guard.discard(changed(plan.difference), plan.next, after.number())) {
                 warnings.add(new ConfigProblem(
                         ConfigProblem.Severity.WARNING, ConfigProblem.Kind.CONFLICT, at, "", note, List.of()));
             }
@@ -367,8 +432,14 @@ public final class ConfigEditor {
         });
         Set<ConfigObjectId> removed = new HashSet<>(editRequest.removed());
         if (editRequest.isWhole()) {
-            removed.addAll(next.keySet());
+            // The policy protects all files, so that one that omits it must not remove it.
+            next.keySet().stream()
+                    .filter(id -> !id.equals(ConfigObjectId.ROLLOUT))
+                    .forEach(removed::add);
             removed.removeAll(editRequest.objects().keySet());
+        }
+        if (current.number() == 0 && !next.isEmpty() && repository.isRolloutPolicyRequested()) {
+            next.putIfAbsent(ConfigObjectId.ROLLOUT, new Piece(ConfigObjects.member(RolloutPolicy.KEY, "{}"), "{}"));
         }
         for (ConfigObjectId id : removed) {
             if (next.remove(id) != null
@@ -485,13 +556,14 @@ public final class ConfigEditor {
         warnings.addAll(valid.warnings());
         Difference difference = difference(before, next);
         EditChecks.checkDataStores(repository, difference.written().keySet());
+        EditChecks.checkRolloutPolicy(repository, difference.written().keySet());
         warnings.addAll(EditChecks.drainWarnings(
                 valid.configuration(), difference.written().keySet()));
         List<String> objections = force ? List.of() : guard.objections(changed(difference), valid.configuration());
         if (!objections.isEmpty()) {
             throw new ConfigRejectedException(objections);
         }
-        return new Plan(current, difference, diffs(before, next), warnings, force ? valid.configuration() : null);
+        return new Plan(current, difference, diffs(before, next), warnings, valid.configuration(), force);
     }
 
     private static Set<ConfigObjectId> changed(Difference difference) {

@@ -41,9 +41,15 @@ public final class ConfigRepository {
 
     /**
      * Nodes report this level. Level 1 has endpoint drains and the system tables that the console reads, level 2 data
-     * stores, and level 3 carried files.
+     * stores, level 3 carried files, and level 4 staged rollouts.
      */
-    public static final int FEATURE_LEVEL = 3;
+    public static final int FEATURE_LEVEL = 4;
+
+    /** The first {@link #FEATURE_LEVEL} with staged rollouts. */
+    public static final int ROLLOUT_LEVEL = 4;
+
+    /** The prefix of the keys that direct rollouts. {@link #CHANGES} includes them, so they must change rarely. */
+    public static final String ROLLOUT_ROOT = ConfigStoreKeys.ROOT + "rollout/";
 
     /** The watch for future revisions. {@link WatchUpdate#of} converts its events. */
     public static final WatchRequest CHANGES = new WatchRequest(
@@ -139,6 +145,15 @@ public final class ConfigRepository {
     /** Reads the head key, in the format of {@link ConfigRevision#head}; empty before the first revision. */
     public String head() {
         return store.get(ConfigStoreKeys.HEAD).map(head -> head.value().text()).orElse("");
+    }
+
+    /** Makes the first revision include the default rollout policy, unless it has its own. */
+    public void requestRolloutPolicy() {
+        store.put(ConfigStoreKeys.DEFAULT_POLICY, Bytes.EMPTY);
+    }
+
+    boolean isRolloutPolicyRequested() {
+        return store.get(ConfigStoreKeys.DEFAULT_POLICY).isPresent();
     }
 
     /** The number of the newest revision; 0 before the first. */

@@ -18,6 +18,7 @@ final class ConfigStoreKeys {
 
     static final String ROOT = "/headgate/config/";
     static final Bytes HEAD = Bytes.of(ROOT + "head");
+    static final Bytes DEFAULT_POLICY = Bytes.of(ROOT + "default-policy");
 
     /** The keys that nodes watch. Object lists and batch markers sort before this range. */
     static final KeyRange WATCHED =

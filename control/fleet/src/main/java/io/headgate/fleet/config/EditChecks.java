@@ -44,6 +44,17 @@ final class EditChecks {
         }
     }
 
+    /** @throws ConfigRejectedException if the rollout policy is among the written objects, and a node cannot read it */
+    static void checkRolloutPolicy(ConfigRepository repository, Set<ConfigObjectId> written) {
+        List<String> older = written.contains(ConfigObjectId.ROLLOUT)
+                ? repository.nodesWithout(NodeCapabilities::readsRollouts)
+                : List.of();
+        if (!older.isEmpty()) {
+            throw new ConfigRejectedException(List.of("rollout cannot be set while nodes run an earlier release: "
+                    + ProblemCollector.listed(older) + ". Upgrade them first, or use headgate apply --rollout."));
+        }
+    }
+
     /** @throws ConfigRejectedException if a node cannot read carried files */
     static void checkCarriedFiles(ConfigRepository repository) {
         List<String> older = repository.nodesWithout(NodeCapabilities::readsCarriedFiles);

@@ -37,6 +37,10 @@ record NodeCapabilities(
         return layout != null && layout >= StoredRevision.LAYOUT;
     }
 
+    boolean readsRollouts() {
+        return featureLevel != null && featureLevel >= ConfigRepository.ROLLOUT_LEVEL;
+    }
+
     boolean readsCarriedFiles() {
         return featureLevel != null && featureLevel >= 3;
     }

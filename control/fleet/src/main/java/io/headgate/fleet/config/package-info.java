@@ -20,6 +20,8 @@
  *   <li>{@code all/BATCH/PART}: the full list of objects of the revision with that id, if it has its own list.
  *   <li>{@code begun/BATCH}: marks a batch that is being written and has no revision yet.
  *   <li>{@code drains/SITE}: the owners of a site's drains; see {@code SiteDrainLedger}.
+ *   <li>{@code default-policy}: makes the first revision include a rollout policy.
+ *   <li>{@code rollout/}, {@code candidate/} and {@code analysis/}: staged rollouts; see {@code io.headgate.rollout}.
  * </ul>
  *
  * <h2>Design notes</h2>

@@ -5,6 +5,7 @@ import io.headgate.base.Json;
 import io.headgate.base.PrivateFiles;
 import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.objects.ConfigObjectId;
+import io.headgate.fleet.config.Candidate;
 import io.headgate.fleet.config.ConfigRevision;
 import io.headgate.fleet.config.RevisionDrains;
 import io.headgate.fleet.secrets.FleetSecrets;
@@ -57,6 +58,28 @@ public record LocalConfigCopy(
 
     public LocalConfigCopy with(RevisionDrains newest) {
         return new LocalConfigCopy(revision, objects, secret, secrets, newest);
+    }
+
+    /**
+     * Returns this copy with a candidate's objects. The result has the same revision number, and must not be saved.
+     *
+     * @param id distinguishes the candidate from all others
+     */
+    public LocalConfigCopy with(String id, Candidate candidate) {
+        var difference = candidate.on(objects);
+        SortedMap<String, String> texts = new TreeMap<>(objects);
+        SortedMap<String, ConfigRevision.ObjectRef> versions = new TreeMap<>(revision.objects());
+        difference.removed().forEach(object -> {
+            texts.remove(object.toString());
+            versions.remove(object.toString());
+        });
+        difference.written().forEach((object, text) -> {
+            texts.put(object.toString(), text);
+            versions.put(object.toString(), new ConfigRevision.ObjectRef(revision.number() + 1, "candidate-" + id));
+        });
+        var changed = new ConfigRevision(
+                revision.number(), revision.id(), revision.time(), revision.author(), revision.message(), versions);
+        return new LocalConfigCopy(changed, texts, secret, secrets, drains);
     }
 
     /** Returns the names of the objects of one kind. */

@@ -116,7 +116,8 @@ final class ConfigurationMerger {
                 concat(base.hosts(), cluster.hosts()),
                 concat(
                         base.pools(),
-                        cluster.pools().stream().map(BackendPool::config).toList()));
+                        cluster.pools().stream().map(BackendPool::config).toList()),
+                base.rollout());
     }
 
     private static <T> Set<String> names(List<T> all, Function<T, String> name) {

@@ -68,6 +68,7 @@ final class Router {
         }
         VirtualHost host = listener.hosts().find(request.bytes(), request.hostStart(), request.hostEnd());
         if (host == null || !client.servesHost(request)) {
+            workerListener.stats().unrouted++;
             return reply(exchange, LocalResponse.error(421, "no-host"));
         }
         RouteAction.Redirect toHttps = host.httpsRedirect();
@@ -190,6 +191,7 @@ final class Router {
             stats.undecided++;
             return LocalResponse.error(400, "regex-gave-up");
         }
+        stats.unrouted++;
         return path.isAmbiguous() ? LocalResponse.error(400, "ambiguous-path") : LocalResponse.error(404, "no-route");
     }
 

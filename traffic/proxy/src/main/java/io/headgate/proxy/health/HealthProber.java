@@ -64,6 +64,7 @@ public final class HealthProber implements AutoCloseable {
     private Map<HealthPeers.Endpoint, EndpointHealth> known = Map.of();
 
     private HealthPeers peers = HealthPeers.NONE;
+    private Set<String> unsharedPools = Set.of();
     private @Nullable ProxySnapshot adoptedSnapshot;
 
     /** The checks whose first probe has not completed. */
@@ -88,6 +89,11 @@ public final class HealthProber implements AutoCloseable {
     /** Shares the checks with peer nodes from the next snapshot on. */
     public void share(HealthPeers others) {
         run(() -> peers = others);
+    }
+
+    /** Excludes the checks of these pools from sharing, from the next snapshot on. */
+    public void unshare(Set<String> pools) {
+        run(() -> unsharedPools = Set.copyOf(pools));
     }
 
     /** Uses the previous process's results as the initial statuses of the next snapshot's checks. */
@@ -173,9 +179,13 @@ public final class HealthProber implements AutoCloseable {
             for (Pool.Endpoint endpoint : pool.endpoints()) {
                 HealthPeers.Endpoint key = new HealthPeers.Endpoint(pool.name(), endpoint.id());
                 Check check = old.remove(key);
-                HealthPeers.Endpoint sharedKey = SharedCheckKey.of(pool, endpoint, health);
+                HealthPeers.Endpoint sharedKey =
+                        unsharedPools.contains(pool.name()) ? null : SharedCheckKey.of(pool, endpoint, health);
                 boolean isOwn = sharedKey == null || peers.checks(sharedKey);
-                if (check == null || check.isOwn != isOwn || !check.sameAs(pool, endpoint)) {
+                if (check == null
+                        || check.isOwn != isOwn
+                        || !Objects.equals(check.sharedKey, sharedKey)
+                        || !check.sameAs(pool, endpoint)) {
                     EndpointHealth before = check == null
                             ? known.getOrDefault(key, EndpointHealth.PENDING)
                             : check.sameTarget(endpoint) ? check.health() : EndpointHealth.PENDING;

@@ -16,6 +16,10 @@ public final class ListenerStats {
     public long bodyTimeouts;
     public long malformedStreams;
     public long undecided;
+
+    /** Requests that matched no host or no route. */
+    public long unrouted;
+
     public long http2Failures;
     public long received;
     public long sent;
@@ -65,6 +69,7 @@ public final class ListenerStats {
         total.bodyTimeouts += bodyTimeouts;
         total.malformedStreams += malformedStreams;
         total.undecided += undecided;
+        total.unrouted += unrouted;
         total.http2Failures += http2Failures;
         total.received += received;
         total.sent += sent;

@@ -30,6 +30,7 @@ public final class RouteStats implements RouteCounters {
     private final long[] byClass = new long[6];
     private final long[] buckets = new long[BOUNDS_NANOS.length + 1];
     private long latencySumNanos;
+    private long notFound;
     private long retries;
     private long cancelled;
     private long readTimeouts;
@@ -47,6 +48,9 @@ public final class RouteStats implements RouteCounters {
 
     public void finished(int status, long latencyNanos) {
         byClass[status >= 100 && status < 600 ? status / 100 : 0]++;
+        if (status == 404) {
+            notFound++;
+        }
         latencySumNanos += latencyNanos;
         int bucket = 0;
         while (bucket < BOUNDS_NANOS.length && latencyNanos > BOUNDS_NANOS[bucket]) {
@@ -84,6 +88,7 @@ public final class RouteStats implements RouteCounters {
             total.buckets[i] += buckets[i];
         }
         total.latencySumNanos += latencySumNanos;
+        total.notFound += notFound;
         total.retries += retries;
         total.cancelled += cancelled;
         total.readTimeouts += readTimeouts;
@@ -99,6 +104,11 @@ public final class RouteStats implements RouteCounters {
     /** Responses whose status is in {@code hundreds * 100 ..}; {@code hundreds} is 1..5. */
     public long responses(int hundreds) {
         return byClass[hundreds];
+    }
+
+    /** Responses with the status 404. */
+    public long notFound() {
+        return notFound;
     }
 
     /** All responses. */

@@ -1,0 +1,11 @@
+package io.headgate.rollout.analysis;
+
+import java.util.List;
+
+/**
+ * The readings of one interval on one node.
+ *
+ * @param requests the requests, layer 4 clients and DNS queries that the change concerns
+ * @param successes those of them that did not fail
+ */
+public record NodeSample(List<SignalReading> readings, long requests, long successes) {}

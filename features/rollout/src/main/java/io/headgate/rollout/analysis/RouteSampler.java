@@ -1,0 +1,140 @@
+package io.headgate.rollout.analysis;
+
+import io.headgate.configuration.explain.MatchSummary;
+import io.headgate.configuration.model.HostConfig;
+import io.headgate.configuration.model.MatchConfig;
+import io.headgate.configuration.model.RouteConfig;
+import io.headgate.configuration.rollout.RolloutSignal;
+import io.headgate.proxy.stats.ProxyStats;
+import io.headgate.proxy.stats.RouteStats;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the counters of routes into the readings of routes and hosts. Sans-I/O; confined to one thread. */
+final class RouteSampler {
+    private static final double[] BOUNDS_SECONDS = RouteStats.bucketBoundsSeconds();
+
+    /** The responses from which the usual latency of a series is known. */
+    private static final int MIN_TIMED_RESPONSES = 20;
+
+    /** A response is slow if it takes twice the usual 90th percentile, and at least this much longer. */
+    private static final double MIN_DELAY_SECONDS = 0.025;
+
+    private static final RouteStats NOTHING = new RouteStats();
+
+    private final AnalysisScope scope;
+
+    /** For each series, the first latency bucket that is slow. Learnt on the stable revision. */
+    private final Map<String, Integer> slowBuckets = new HashMap<>();
+
+    RouteSampler(AnalysisScope scope) {
+        this.scope = scope;
+    }
+
+    /** The counters of one series at the start and the end of an interval. */
+    private record Interval(RouteStats start, RouteStats end) {
+        long of(ToLongFunction<RouteStats> counter) {
+            return counter.applyAsLong(end) - counter.applyAsLong(start);
+        }
+
+        FailureTally tally(ToLongFunction<RouteStats> failures) {
+            return new FailureTally(of(RouteStats::responses), of(failures));
+        }
+    }
+
+    /**
+     * Adds the readings of a host, and returns its responses with those that have a 4xx or 5xx status.
+     *
+     * @param stable the same host in the stable revision; null if it is new
+     */
+    FailureTally sample(
+            HostConfig host,
+            @Nullable HostConfig stable,
+            boolean isCandidate,
+            ProxyStats start,
+            ProxyStats end,
+            List<SignalReading> into) {
+        Map<String, RouteStats> before = start.routes().getOrDefault(host.id(), Map.of());
+        Map<String, RouteStats> after = end.routes().getOrDefault(host.id(), Map.of());
+        if (after.isEmpty()) {
+            return FailureTally.ZERO;
+        }
+        // Other conditions divide the requests differently, and then only a route's 5xx responses are its own fault.
+        boolean isComparable = stable != null && matches(stable).equals(matches(host));
+        String hostSeries = "host " + host.id();
+        var whole = new Interval(new RouteStats(), new RouteStats());
+        Map<String, Integer> occurrences = new HashMap<>();
+        for (RouteConfig route : host.routes()) {
+            // The names of unnamed routes change with their positions.
+            String match = MatchSummary.of(route.match());
+            String series = host.id() + " " + match + " " + occurrences.merge(match, 1, Integer::sum);
+            var interval =
+                    new Interval(before.getOrDefault(route.name(), NOTHING), after.getOrDefault(route.name(), NOTHING));
+            interval.start.addTo(whole.start);
+            interval.end.addTo(whole.end);
+            String subject = "route " + (route.isNamed() ? route.name() + " of " + host.id() : route.name()) + " ("
+                    + match + ")";
+            tallies(series, host, interval, isCandidate).forEach((signal, counts) -> {
+                if (isComparable || signal == RolloutSignal.SERVER_ERRORS) {
+                    into.add(new SignalReading(series, hostSeries, subject, signal, counts));
+                }
+            });
+        }
+        tallies(hostSeries, host, whole, isCandidate)
+                .forEach((signal, counts) -> into.add(SignalReading.of(hostSeries, signal, counts)));
+        return whole.tally(stats -> stats.responses(4) + stats.responses(5));
+    }
+
+    private static List<MatchConfig> matches(HostConfig host) {
+        return host.routes().stream().map(RouteConfig::match).toList();
+    }
+
+    private Map<RolloutSignal, FailureTally> tallies(
+            String series, HostConfig host, Interval interval, boolean isCandidate) {
+        if (interval.of(stats -> stats.responses() + stats.cancelledByClient()) <= 0) {
+            return Map.of();
+        }
+        Map<RolloutSignal, FailureTally> tallies = new EnumMap<>(RolloutSignal.class);
+        tallies.put(RolloutSignal.SERVER_ERRORS, interval.tally(stats -> stats.responses(5)));
+        tallies.put(RolloutSignal.CLIENT_ERRORS, interval.tally(stats -> stats.responses(4) - stats.notFound()));
+        tallies.put(RolloutSignal.RETRIES, interval.tally(RouteStats::retries));
+        if (!scope.removes(host.id())) {
+            tallies.put(RolloutSignal.NOT_FOUND, interval.tally(RouteStats::notFound));
+        }
+        if (!isCandidate && interval.end.responses() >= MIN_TIMED_RESPONSES) {
+            slowBuckets.computeIfAbsent(series, _ -> slowBucket(interval.end));
+        }
+        Integer slow = slowBuckets.get(series);
+        if (slow != null) {
+            // A client that gives up gets no response, so its request is in no bucket.
+            long cancelled = interval.of(RouteStats::cancelledByClient);
+            long late = interval.of(
+                    stats -> Arrays.stream(stats.buckets()).skip(slow).sum());
+            tallies.put(
+                    RolloutSignal.LATENCY,
+                    new FailureTally(interval.of(RouteStats::responses) + cancelled, late + cancelled));
+        }
+        return tallies;
+    }
+
+    private static int slowBucket(RouteStats usual) {
+        long[] buckets = usual.buckets();
+        int bucket = 0;
+        for (long below = buckets[0]; below < 0.9 * usual.responses(); below += buckets[bucket]) {
+            bucket++;
+        }
+        if (bucket >= BOUNDS_SECONDS.length) {
+            return buckets.length;
+        }
+        double limit = Math.max(2 * BOUNDS_SECONDS[bucket], BOUNDS_SECONDS[bucket] + MIN_DELAY_SECONDS);
+        while (bucket < BOUNDS_SECONDS.length && BOUNDS_SECONDS[bucket] < limit) {
+            bucket++;
+        }
+        return bucket + 1;
+    }
+}
