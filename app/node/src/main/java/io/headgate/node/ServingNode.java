@@ -188,14 +188,13 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
     @Override
     public void refill(Configuration configuration, ProxySnapshot snapshot) throws IOException {
         components.change(
-                component -> component.prepareEndpoints(configuration, snapshot),
-                new Swap(() -> proxy.swapEndpoints(snapshot)));
+                component -> component.prepareEndpoints(configuration, snapshot), new Swap(() -> proxy.swap(snapshot)));
     }
 
     @Override
     public void applyOverlay(Configuration merged, ProxySnapshot snapshot) throws IOException {
         components.change(
-                component -> component.prepareOverlay(merged, snapshot), new Swap(() -> proxy.swapEndpoints(snapshot)));
+                component -> component.prepareOverlay(merged, snapshot), new Swap(() -> proxy.swap(snapshot)));
     }
 
     /** Gives the proxy a snapshot, or throws and changes nothing. */

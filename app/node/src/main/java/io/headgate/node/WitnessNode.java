@@ -1,6 +1,5 @@
 package io.headgate.node;
 
-
 import io.headgate.component.config.NodeConfigWatcher;
 import io.headgate.member.MemberAdmin;
 import io.headgate.telemetry.EventLog;

@@ -61,6 +61,7 @@ outbound-proxy:
 announce: 5s
 drain: 30s
 tunnel-drain: 10m
+rollout: { bake: 2m, sites: [west, east], ignore: [latency] }
 
 dns:
   bind: ["192.0.2.53:53", "[2001:db8::53]:53"]

@@ -204,20 +204,7 @@ public final class Proxy implements AutoCloseable {
      * Like {@link #swap(ProxySnapshot)}, and {@linkplain #awaitFirstHealth waits for the first health checks} before
      * new listeners accept. Clients that connect in the meantime wait in the sockets' backlog.
      */
-    public void swap(ProxySnapshot next, Duration firstHealthTimeout) throws IOException {
-        adopt(next, firstHealthTimeout);
-    }
-
-    /**
-     * Like {@link #swap}, for a snapshot that differs from the active one only in its endpoints.
-     *
-     * @throws IOException if a new listener cannot be bound
-     */
-    public void swapEndpoints(ProxySnapshot next) throws IOException {
-        adopt(next, Duration.ZERO);
-    }
-
-    private synchronized void adopt(ProxySnapshot next, Duration firstHealthTimeout) throws IOException {
+    public synchronized void swap(ProxySnapshot next, Duration firstHealthTimeout) throws IOException {
         ProxySnapshot before = snapshot;
         int listeners = next.listeners().size();
         String shortage = FileDescriptorGuard.shortage(

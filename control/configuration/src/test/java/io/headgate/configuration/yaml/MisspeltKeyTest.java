@@ -70,8 +70,10 @@ final class MisspeltKeyTest {
     void aKeyWithOneLetterWrongIsReportedAtItsPlaceWithTheRightOne(TestCase tc) {
         KeyPositions.Place place = tc.draw(sampledFrom(places), "place");
         String wrong = misspelt(tc, place.key());
-        // A misspelling that is itself a key somewhere may be right where it stands.
-        tc.assume(!keys.contains(wrong) && !wrong.isEmpty());
+        // A misspelling that is itself another key, in any case, may be meant as that key.
+        tc.assume(!wrong.isEmpty()
+                && !keys.contains(wrong)
+                && keys.stream().noneMatch(key -> key.equalsIgnoreCase(wrong) && !key.equals(place.key())));
         assertReported(place, wrong);
     }
 
