@@ -60,6 +60,15 @@ public final class AdminOptions {
             description = "File with the admin token (default: the value of $HEADGATE_TOKEN).")
     private @Nullable Path tokenFile;
 
+    /** Returns the options of a command that declares them itself, because it shares some with a store client. */
+    public static AdminOptions of(String admin, @Nullable Path authority, @Nullable Path tokenFile) {
+        var options = new AdminOptions();
+        options.admin = admin;
+        options.authority = authority;
+        options.tokenFile = tokenFile;
+        return options;
+    }
+
     /** Returns whether any of these options is on the command line. */
     public boolean isGiven() {
         return admin != null || config != null || authority != null || tokenFile != null;

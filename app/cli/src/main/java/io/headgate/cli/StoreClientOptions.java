@@ -372,6 +372,11 @@ public final class StoreClientOptions {
         return endpoint.isTls() || access().tls() != null;
     }
 
+    /** Returns the file of {@code --cacert}, or null. */
+    public @Nullable Path authority() {
+        return authority;
+    }
+
     public Duration timeout() {
         return timeout;
     }

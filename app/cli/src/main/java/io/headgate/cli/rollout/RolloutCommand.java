@@ -36,6 +36,9 @@ public final class RolloutCommand {
         @Mixin
         private StoreClientOptions client = new StoreClientOptions();
 
+        @Mixin
+        private RolloutNodeOptions admin = new RolloutNodeOptions();
+
         @Option(
                 names = "--watch",
                 description = "Follow the rollout to its end, and exit with 1 unless it is promoted.")
@@ -43,6 +46,9 @@ public final class RolloutCommand {
 
         @Override
         public Integer call() throws InterruptedException {
+            if (admin.isGiven()) {
+                return admin.run(client, node -> new NodeRolloutClient(client, node).status(isWatching));
+            }
             return client.withStore(store -> {
                 Rollout rollout = new RolloutRepository(store).latest().orElse(null);
                 if (rollout == null) {
@@ -69,8 +75,14 @@ public final class RolloutCommand {
         @Mixin
         private StoreClientOptions client = new StoreClientOptions();
 
+        @Mixin
+        private RolloutNodeOptions admin = new RolloutNodeOptions();
+
         @Override
         public Integer call() throws InterruptedException {
+            if (admin.isGiven()) {
+                return admin.run(client, node -> new NodeRolloutClient(client, node).change("pause"));
+            }
             return client.withStore(store -> print(client, store, new RolloutActions(store).pause()));
         }
     }
@@ -83,11 +95,17 @@ public final class RolloutCommand {
         @Mixin
         private StoreClientOptions client = new StoreClientOptions();
 
+        @Mixin
+        private RolloutNodeOptions admin = new RolloutNodeOptions();
+
         @Option(names = "--full", description = "Skip all remaining stages, and give the change to every node now.")
         private boolean isFull;
 
         @Override
         public Integer call() throws InterruptedException {
+            if (admin.isGiven()) {
+                return admin.run(client, node -> new NodeRolloutClient(client, node).change("promote?full=" + isFull));
+            }
             return client.withStore(store -> {
                 var actions = new RolloutActions(store);
                 return print(
@@ -106,8 +124,14 @@ public final class RolloutCommand {
         @Mixin
         private StoreClientOptions client = new StoreClientOptions();
 
+        @Mixin
+        private RolloutNodeOptions admin = new RolloutNodeOptions();
+
         @Override
         public Integer call() throws InterruptedException {
+            if (admin.isGiven()) {
+                return admin.run(client, node -> new NodeRolloutClient(client, node).change("abort"));
+            }
             return client.withStore(store -> {
                 Rollout aborted = new RolloutActions(store).abort(ConfigCommit.user() + " ended it", Instant.now());
                 client.warn(new RolloutWatcher(client, store).awaitRevert(aborted));
