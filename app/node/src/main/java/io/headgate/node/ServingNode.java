@@ -23,6 +23,7 @@ import io.headgate.kubernetes.node.KubernetesComponent;
 import io.headgate.kubernetes.node.KubernetesSettings;
 import io.headgate.node.api.ConfigApi;
 import io.headgate.node.api.NodeAdmin;
+import io.headgate.node.api.RolloutApi;
 import io.headgate.node.api.RoutingApi;
 import io.headgate.node.console.ConsoleComponent;
 import io.headgate.node.dns.DnsNode;
@@ -120,6 +121,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             var console = components.add(new ConsoleComponent(context, tables, this::admin, cluster != null));
             admin = components.add(new NodeAdmin(context, components, console, InstantSource.system()));
             components.add(new ConfigApi(context));
+            components.add(new RolloutApi(context));
             components.add(new RoutingApi(proxy));
             components.add(new AutoscalingComponent(autoscaler, proxy));
             components.add(new AccessLogComponent(proxy, context.tasks()));

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param parameters the accepted query parameters
  * @param body a description of the request body; null if there is none
  * @param answer the type of the JSON response; null if the response is not JSON
+ * @param accepted the meaning of the status 202, whose body is also an {@code answer}; null if it is not returned
  */
 public record AdminRoute(
         String method,
@@ -28,6 +29,7 @@ public record AdminRoute(
         List<Parameter> parameters,
         @Nullable String body,
         @Nullable Type answer,
+        @Nullable String accepted,
         AdminServer.Page page) {
 
     /** What a parameter has to look like, in words and as a pattern for the whole of it. */
@@ -77,18 +79,23 @@ public record AdminRoute(
             @Nullable Type answer,
             AdminServer.Page page,
             Parameter... parameters) {
-        return new AdminRoute("GET", path, role, summary, List.of(parameters), null, answer, page);
+        return new AdminRoute("GET", path, role, summary, List.of(parameters), null, answer, null, page);
     }
 
     /** Something to do. */
     public static AdminRoute post(
             String path, AdminRole role, String summary, Type answer, AdminServer.Page page, Parameter... parameters) {
-        return new AdminRoute("POST", path, role, summary, List.of(parameters), null, answer, page);
+        return new AdminRoute("POST", path, role, summary, List.of(parameters), null, answer, null, page);
     }
 
     /** As it is, but that something is sent along. */
     public AdminRoute taking(String what) {
-        return new AdminRoute(method, path, role, summary, parameters, what, answer, page);
+        return new AdminRoute(method, path, role, summary, parameters, what, answer, accepted, page);
+    }
+
+    /** Returns the same route, which may also respond with 202. */
+    public AdminRoute accepting(String meaning) {
+        return new AdminRoute(method, path, role, summary, parameters, body, answer, meaning, page);
     }
 
     /**

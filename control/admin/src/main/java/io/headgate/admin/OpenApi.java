@@ -123,17 +123,19 @@ public final class OpenApi {
         Map<String, Object> content = answer == null
                 ? Map.of("*/*", Map.of())
                 : Map.of("application/json", Map.of("schema", schema(answer, schemas)));
-        operation.put(
-                "responses",
+        var responses = new LinkedHashMap<String, Object>();
+        responses.put("200", Map.of("description", route.summary(), "content", content));
+        if (route.accepted() != null) {
+            responses.put("202", Map.of("description", route.accepted(), "content", content));
+        }
+        responses.put(
+                "default",
                 Map.of(
-                        "200",
-                        Map.of("description", route.summary(), "content", content),
-                        "default",
-                        Map.of(
-                                "description",
-                                "The error and the expected values",
-                                "content",
-                                Map.of("application/json", Map.of("schema", refusal)))));
+                        "description",
+                        "The error and the expected values",
+                        "content",
+                        Map.of("application/json", Map.of("schema", refusal))));
+        operation.put("responses", responses);
         return operation;
     }
 

@@ -21,6 +21,7 @@ import io.headgate.configuration.objects.ConfigDiff;
 import io.headgate.configuration.objects.ConfigFiles;
 import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.configuration.objects.ConfigObjects;
+import io.headgate.configuration.rollout.RolloutSignal;
 import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.TextFile;
@@ -37,31 +38,32 @@ import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.membership.NodeRow;
 import io.headgate.fleet.membership.RolloutStatus;
 import io.headgate.fleet.secrets.SecretRotation;
-import io.headgate.fleet.store.StoreAddress;
-import io.headgate.store.AbortedException;
-import io.headgate.store.RefusedException;
+import io.headgate.rollout.state.RolloutView;
+import io.headgate.rollout.submit.ChangeSubmitter;
+import io.headgate.rollout.submit.StagingOptions;
+import io.headgate.rollout.submit.StagingOptions.Mode;
+import io.headgate.rollout.submit.Submission;
 import io.headgate.store.Store;
-import io.headgate.store.Unavailable;
 import io.headgate.telemetry.Relation;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The admin routes that read and change the shared configuration; {@code /v1/apply} corresponds to {@code headgate
- * apply}. Each request opens its own connection to the store. Thread-safe.
+ * apply}. Thread-safe.
  */
 public final class ConfigApi implements NodeComponent {
-    /** How long the store may take for one answer. */
-    private static final Duration STORE_TIMEOUT = Duration.ofSeconds(5);
-
     /** The admin server's answers may take a minute. */
     private static final DurationBounds WAIT = new DurationBounds(Duration.ofMillis(1), Duration.ofSeconds(50));
 
@@ -87,12 +89,12 @@ public final class ConfigApi implements NodeComponent {
     /** Null: the node's configuration is a file. */
     private final @Nullable NodeFile node;
 
-    private final @Nullable StoreAddress client;
+    private final AdminStoreCalls calls;
     private final Path directory;
 
     public ConfigApi(NodeContext context) {
         node = context.node();
-        client = context.store();
+        calls = new AdminStoreCalls(context, "/v1/history");
         directory = NodeContext.directoryOf(context.file());
     }
 
@@ -139,14 +141,30 @@ public final class ConfigApi implements NodeComponent {
         }
     }
 
-    /** A change; {@code revision} is {@code before} if there was nothing to change, or nothing to be written. */
-    record Applied(long before, long revision, List<ConfigDiff> differences, List<String> warnings) {
-        static Applied of(Outcome outcome) {
+    /**
+     * The result of a change.
+     *
+     * @param revision equals {@code before} if there was nothing to change, in a dry run, and for a rollout
+     * @param rollout null unless the change is being rolled out
+     */
+    record Applied(
+            long before,
+            long revision,
+            List<ConfigDiff> differences,
+            List<String> warnings,
+            @Nullable RolloutView rollout) {
+        static Applied of(Outcome outcome, List<String> notes, @Nullable RolloutView rollout) {
             return new Applied(
                     outcome.before().number(),
                     outcome.after().number(),
                     outcome.diffs(),
-                    outcome.warnings().stream().map(ConfigProblem::toString).toList());
+                    Stream.concat(outcome.warnings().stream().map(ConfigProblem::toString), notes.stream())
+                            .toList(),
+                    rollout);
+        }
+
+        static Applied previewed(Outcome outcome, List<String> notes) {
+            return of(outcome, notes, /* rollout= */ null);
         }
     }
 
@@ -173,7 +191,7 @@ public final class ConfigApi implements NodeComponent {
                         AdminRole.READ,
                         "Get the shared configuration, or part of it",
                         Configuration.class,
-                        request -> with(store -> get(store, request)),
+                        request -> calls.run(store -> get(store, request)),
                         Parameter.optional(
                                 "objects", Form.TEXT, "Objects to return, such as pools/api,hosts (default: all)."),
                         Parameter.optional("revision", Form.NUMBER, "Revision to read (default: the latest).")),
@@ -182,14 +200,14 @@ public final class ConfigApi implements NodeComponent {
                         AdminRole.READ,
                         "List changes to the configuration and the nodes' secret, newest first",
                         OpenApi.listOf(Revision.class),
-                        request -> with(store -> history(store, request)),
+                        request -> calls.run(store -> history(store, request)),
                         Parameter.optional("limit", Form.NUMBER, "Maximum number of entries (default: 20).")),
                 AdminRoute.get(
                         "/v1/diff",
                         AdminRole.READ,
                         "Show the changes in a revision, or between two revisions",
                         OpenApi.listOf(ConfigDiff.class),
-                        request -> with(store -> diff(store, request)),
+                        request -> calls.run(store -> diff(store, request)),
                         Parameter.required("revision", Form.NUMBER, "The later revision."),
                         Parameter.optional("from", Form.NUMBER, "The earlier revision (default: the previous one).")),
                 AdminRoute.get(
@@ -197,35 +215,36 @@ public final class ConfigApi implements NodeComponent {
                         AdminRole.READ,
                         "List the changes to one object with author, time and reason, newest first",
                         OpenApi.listOf(ConfigEditor.Change.class),
-                        request -> with(store -> why(store, request)),
+                        request -> calls.run(store -> why(store, request)),
                         Parameter.required("object", Form.TEXT, "The object, such as sites/east.")),
                 AdminRoute.get(
                         "/v1/nodes",
                         AdminRole.READ,
                         "List the nodes and the revisions that they serve",
                         OpenApi.rowOf(() -> Nodes.RELATION),
-                        _ -> with(store -> Nodes.RELATION.json(nodes(store, new RolloutStatus(store, 0).now(), 0)))),
+                        _ -> calls.run(
+                                store -> Nodes.RELATION.json(nodes(store, new RolloutStatus(store, 0).now(), 0)))),
                 AdminRoute.post(
                         "/v1/nodes/remove",
                         AdminRole.OPERATE,
                         "Remove a lost or stopped node that will not return",
                         NodeRegistry.Entry.class,
-                        request -> with(store -> NodeRegistry.remove(store, request.parameter("node"))),
+                        request -> calls.run(store -> NodeRegistry.remove(store, request.parameter("node"))),
                         Parameter.required("node", Form.TEXT, "Node name, as in /v1/nodes.")),
                 AdminRoute.get(
                         "/v1/wait",
                         AdminRole.READ,
                         "Wait until all nodes serve a revision or the timeout expires, then list the nodes",
                         OpenApi.rowOf(() -> Nodes.RELATION),
-                        request -> with(store -> Nodes.RELATION.json(await(store, request))),
+                        request -> calls.run(store -> Nodes.RELATION.json(await(store, request))),
                         Parameter.optional("revision", Form.NUMBER, "Revision to wait for (default: the latest)."),
                         Parameter.optional("for", Form.DURATION, "Timeout, " + WAIT + " (default: 10s).")),
                 AdminRoute.post(
                                 "/v1/apply",
                                 AdminRole.ADMIN,
-                                "Apply objects to the configuration atomically",
+                                "Apply objects to the configuration atomically, or start their staged rollout",
                                 Applied.class,
-                                request -> with(store -> apply(store, request)),
+                                request -> calls.run(store -> apply(store, request)),
                                 MESSAGE,
                                 FORCE,
                                 Parameter.optional("prune", Form.FLAG, "Remove every object that is not in the body."),
@@ -234,14 +253,32 @@ public final class ConfigApi implements NodeComponent {
                                         Form.NUMBER,
                                         "Revision that the body is based on. Changes made by others since then are not"
                                                 + " overwritten."),
-                                DRY_RUN)
+                                DRY_RUN,
+                                Parameter.optional(
+                                        "rollout",
+                                        Form.FLAG,
+                                        "Roll the change out in stages, even if the configuration has no rollout policy."),
+                                Parameter.optional(
+                                        "emergency",
+                                        Form.FLAG,
+                                        "Apply the change to all nodes at once, despite the policy or a running rollout."),
+                                Parameter.optional(
+                                        "ignore",
+                                        Form.TEXT,
+                                        "Signals that do not roll the change back, such as 4xx,latency."),
+                                Parameter.optional(
+                                        "allow-removal",
+                                        Form.TEXT,
+                                        "Routes, hosts, listeners or DNS names that the rollout may remove although they"
+                                                + " have traffic, separated by commas."))
+                        .accepting("A rollout has started. The change is not a revision until it is promoted")
                         .taking("A whole configuration or some of its objects, in the format of a configuration file"),
                 AdminRoute.post(
                         "/v1/rollback",
                         AdminRole.ADMIN,
                         "Roll back by creating a new revision that equals an earlier one",
                         Applied.class,
-                        request -> with(store -> rollback(store, request)),
+                        request -> calls.run(store -> rollback(store, request)),
                         Parameter.required("revision", Form.NUMBER, "Revision to restore, from /v1/history."),
                         Parameter.optional(
                                 "base", Form.NUMBER, "Reject the rollback unless this is the latest revision."),
@@ -253,7 +290,7 @@ public final class ConfigApi implements NodeComponent {
                         AdminRole.OPERATE,
                         "Drain a site: send it no new clients",
                         Applied.class,
-                        request -> with(store -> drain(store, request, drain(request))),
+                        request -> calls.run(store -> drain(store, request, drain(request))),
                         SITE,
                         Parameter.optional("over", Form.DURATION, "Move clients away gradually over this duration."),
                         MESSAGE,
@@ -264,7 +301,7 @@ public final class ConfigApi implements NodeComponent {
                         AdminRole.OPERATE,
                         "Send clients to a site again",
                         Applied.class,
-                        request -> with(store -> drain(store, request, null)),
+                        request -> calls.run(store -> drain(store, request, null)),
                         SITE,
                         MESSAGE,
                         DRY_RUN),
@@ -273,7 +310,7 @@ public final class ConfigApi implements NodeComponent {
                         AdminRole.OPERATE,
                         "Drain an endpoint: send it no new clients",
                         Applied.class,
-                        request -> with(store -> drainEndpoint(store, request, /* isDrained= */ true)),
+                        request -> calls.run(store -> drainEndpoint(store, request, /* isDrained= */ true)),
                         POOL,
                         ENDPOINT,
                         MESSAGE,
@@ -284,7 +321,7 @@ public final class ConfigApi implements NodeComponent {
                         AdminRole.OPERATE,
                         "Send clients to an endpoint again",
                         Applied.class,
-                        request -> with(store -> drainEndpoint(store, request, /* isDrained= */ false)),
+                        request -> calls.run(store -> drainEndpoint(store, request, /* isDrained= */ false)),
                         POOL,
                         ENDPOINT,
                         MESSAGE,
@@ -294,7 +331,7 @@ public final class ConfigApi implements NodeComponent {
                         AdminRole.ADMIN,
                         "Change the rate, burst or quota of a limit",
                         Applied.class,
-                        request -> with(store -> limit(store, request)),
+                        request -> calls.run(store -> limit(store, request)),
                         Parameter.required(
                                 "limit", Form.TEXT, "Name of a limit in the shared configuration, or LIMIT:PLAN."),
                         Parameter.optional("rate", Form.TEXT, "New rate, such as 100/s (default: unchanged)."),
@@ -303,38 +340,11 @@ public final class ConfigApi implements NodeComponent {
                         MESSAGE));
     }
 
-    @FunctionalInterface
-    private interface Work {
-        Object with(Store store) throws InterruptedException;
-    }
-
-    private Answer with(Work work) throws InterruptedException {
-        if (client == null) {
-            throw new Refused(
-                    409,
-                    "this node reads its configuration from a file",
-                    List.of("a node that uses a shared configuration"));
-        }
-        try (Store store = client.connect(STORE_TIMEOUT)) {
-            return Answer.json(200, work.with(store));
-        } catch (ConfigRejectedException refused) {
-            throw new Refused(409, String.join("\n", refused.reasons()), List.of());
-        } catch (Unavailable unavailable) {
-            throw new Refused(
-                    503,
-                    unavailable.getMessage()
-                            + (unavailable.definite() ? "" : " (the change may have been applied; check /v1/history)"),
-                    List.of());
-        } catch (AbortedException | RefusedException | IOException failed) {
-            throw new Refused(503, String.valueOf(failed.getMessage()), List.of());
-        }
-    }
-
     private ConfigEditor editor(Store store) {
         return new ConfigEditor(
                 new ConfigRepository(store),
                 ConfigFiles.elsewhere(directory),
-                new BacklogGuard(Objects.requireNonNull(node).store(), STORE_TIMEOUT));
+                new BacklogGuard(Objects.requireNonNull(node).store(), AdminStoreCalls.TIMEOUT));
     }
 
     /** Whose token it was, and by which node. */
@@ -342,7 +352,7 @@ public final class ConfigApi implements NodeComponent {
         String message = request.parameter("message");
         return new Attribution(
                 Instant.now().truncatedTo(ChronoUnit.MILLIS).toString(),
-                request.by() + "@" + Objects.requireNonNull(node).name(),
+                calls.author(request),
                 message.isEmpty() ? otherwise : message);
     }
 
@@ -358,12 +368,8 @@ public final class ConfigApi implements NodeComponent {
                 : shared.revision(number)
                         .orElseThrow(() -> new ConfigRejectedException(List.of(
                                 "revision " + number + " not found. See /v1/history for the available revisions.")));
-        Set<ConfigObjectId> wanted = new java.util.HashSet<>();
-        for (String name : request.parameter("objects").split(",", -1)) {
-            if (!name.isEmpty()) {
-                wanted.add(ConfigObjectId.parse(name));
-            }
-        }
+        Set<ConfigObjectId> wanted =
+                names(request, "objects").map(ConfigObjectId::parse).collect(Collectors.toSet());
         return new Configuration(
                 revision.number(),
                 Objects.requireNonNull(ConfigObjects.plain(editor(store).document(revision, wanted))));
@@ -418,7 +424,8 @@ public final class ConfigApi implements NodeComponent {
         return results.stream().allMatch(each -> each.answer() == RolloutStatus.Answer.SERVES);
     }
 
-    private Applied apply(Store store, Request request) {
+    private Answer apply(Store store, Request request) {
+        StagingOptions options = stagingOptions(request);
         String body = text(request.body());
         var editRequest = new EditRequest(
                         ConfigFiles.objects("body", body),
@@ -427,20 +434,62 @@ public final class ConfigApi implements NodeComponent {
                         request.number("base"),
                         request.flag("force"))
                 .withImport(ConfigFiles.isImport(body));
-        return edit(store, request, _ -> editRequest, "");
+        var submitter = new ChangeSubmitter(store, editor(store), ThreadLocalRandom.current());
+        if (request.flag("dry-run")) {
+            return Answer.json(200, preview(submitter.preview(editRequest, options, attribution(request, ""))));
+        }
+        Submission submission = submitter.submit(editRequest, options, attribution(request, ""));
+        return switch (submission) {
+            case Submission.Direct direct -> Answer.json(200, afterCommit(store, direct.outcome(), direct.notes()));
+            case Submission.Staged staged -> Answer.json(202, started(staged));
+        };
     }
 
-    /** Commits an edit, or previews it in a dry run. */
-    private Applied edit(Store store, Request request, Function<ConfigEditor, EditRequest> edit, String message) {
+    private static StagingOptions stagingOptions(Request request) {
+        if (request.flag("rollout") && request.flag("emergency")) {
+            throw new Refused(400, "rollout and emergency cannot be combined", List.of());
+        }
+        List<RolloutSignal> ignored = names(request, "ignore")
+                .map(word -> RolloutSignal.of(word)
+                        .orElseThrow(() -> new Refused(400, "ignore: " + word, List.of(RolloutSignal.words()))))
+                .toList();
+        Mode mode =
+                request.flag("emergency") ? Mode.EMERGENCY : request.flag("rollout") ? Mode.ROLLOUT : Mode.BY_POLICY;
+        return new StagingOptions(mode, ignored, names(request, "allow-removal").toList());
+    }
+
+    private static Stream<String> names(Request request, String parameter) {
+        return Stream.of(request.parameter(parameter).split(",", -1))
+                .map(String::strip)
+                .filter(name -> !name.isEmpty());
+    }
+
+    private static Applied preview(Submission submission) {
+        List<String> notes = new ArrayList<>(submission.notes());
+        if (submission instanceof Submission.Staged staged) {
+            notes.add("this change would be rolled out in stages of "
+                    + staged.rollout().request().bakeSeconds() + " s");
+        }
+        return Applied.previewed(submission.outcome(), notes);
+    }
+
+    /** Adds a warning for clients that do not know the field {@code rollout}. */
+    private static Applied started(Submission.Staged staged) {
+        List<String> notes = new ArrayList<>(staged.notes());
+        notes.add("this change is not live until rollout " + staged.rollout().number() + " is promoted");
+        return Applied.of(staged.outcome(), notes, RolloutView.of(staged.rollout(), List.of()));
+    }
+
+    /** Commits a change that is never staged, or previews it in a dry run. */
+    private Applied change(
+            Store store, Request request, ConfigChange change, String message, Function<Outcome, List<String>> notes) {
         ConfigEditor editor = editor(store);
-        EditRequest editRequest = edit.apply(editor);
-        return request.flag("dry-run")
-                ? Applied.of(editor.preview(editRequest))
-                : afterCommit(store, editor.apply(editRequest, attribution(request, message)));
-    }
-
-    private Applied change(Store store, Request request, ConfigChange change, String message) {
-        return edit(store, request, editor -> editor.request(List.of(change), request.flag("force")), message);
+        EditRequest editRequest = editor.request(List.of(change), request.flag("force"));
+        if (request.flag("dry-run")) {
+            return Applied.previewed(editor.preview(editRequest), List.of());
+        }
+        Outcome outcome = editor.apply(editRequest, attribution(request, message));
+        return afterCommit(store, outcome, notes.apply(outcome));
     }
 
     private Applied rollback(Store store, Request request) {
@@ -448,10 +497,12 @@ public final class ConfigApi implements NodeComponent {
         Long base = request.number("base");
         boolean force = request.flag("force");
         if (request.flag("dry-run")) {
-            return Applied.of(editor(store).previewRollback(revision, base, force));
+            Outcome preview = editor(store).previewRollback(revision, base, force);
+            return Applied.previewed(preview, ChangeSubmitter.notesOnDirect(preview));
         }
         Attribution attribution = attribution(request, "rollback to revision " + revision);
-        return afterCommit(store, editor(store).rollback(revision, base, force, attribution));
+        Outcome outcome = editor(store).rollback(revision, base, force, attribution);
+        return afterCommit(store, outcome, ChangeSubmitter.afterRollback(store, outcome, attribution));
     }
 
     private static String text(byte[] body) {
@@ -462,9 +513,9 @@ public final class ConfigApi implements NodeComponent {
         }
     }
 
-    private static Applied afterCommit(Store store, Outcome outcome) {
+    private static Applied afterCommit(Store store, Outcome outcome, List<String> notes) {
         new ConfigRepository(store).collectGarbage(outcome.after());
-        return Applied.of(outcome);
+        return Applied.of(outcome, notes, /* rollout= */ null);
     }
 
     private static SiteDrain drain(Request request) {
@@ -489,18 +540,18 @@ public final class ConfigApi implements NodeComponent {
                 rate.isEmpty() ? null : rate,
                 burst == null ? null : (Integer) (int) Math.min(burst, Integer.MAX_VALUE),
                 quota.isEmpty() ? null : quota);
-        return change(store, request, change, "set limit " + limit);
+        return change(store, request, change, "set limit " + limit, ChangeSubmitter::notesOnDirect);
     }
 
     private Applied drain(Store store, Request request, @Nullable SiteDrain drain) {
         String site = request.parameter("site");
         String what = (drain == null ? "undrain" : "drain") + " site " + site;
-        return change(store, request, new ConfigChange.Drain(site, drain), what);
+        return change(store, request, new ConfigChange.Drain(site, drain), what, _ -> List.of());
     }
 
     private Applied drainEndpoint(Store store, Request request, boolean isDrained) {
         var change =
                 new ConfigChange.DrainEndpoint(request.parameter("pool"), request.parameter("endpoint"), isDrained);
-        return change(store, request, change, change.summary());
+        return change(store, request, change, change.summary(), _ -> List.of());
     }
 }
