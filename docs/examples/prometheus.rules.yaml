@@ -64,6 +64,36 @@ groups:
           summary: "{{ $labels.instance }} does not serve the latest revision"
           do: "Run headgate nodes for the reason."
 
+      # A rolled-back change is not live. The alert ends after an hour, or when the next rollout starts.
+      - alert: HeadgateRolloutRolledBack
+        expr: >-
+          max by (job) (
+            headgate_rollout_state{state="rolled-back"} == 1
+            and ignoring (state) time() - headgate_rollout_ended_timestamp_seconds < 3600
+          )
+        labels: { severity: ticket }
+        annotations:
+          summary: "A configuration change failed a gate of its rollout, and was rolled back"
+          do: "Run headgate rollout status for the evidence."
+      # Inconclusive results may double a stage. A node without the store does not know that a rollout has moved.
+      - alert: HeadgateRolloutStalled
+        expr: >-
+          max by (job) (
+            headgate_rollout_stage_seconds > 2 * headgate_rollout_bake_seconds + 900
+            and headgate_config_store_up == 1
+          )
+        labels: { severity: ticket }
+        annotations:
+          summary: "A rollout has been in one stage for {{ $value | humanizeDuration }}, and blocks other changes"
+          do: "Run headgate rollout status for the reason, then headgate rollout promote or abort."
+      - alert: HeadgateCandidateNotReverted
+        expr: headgate_rollout_candidate == 1 and headgate_rollout_ended_timestamp_seconds
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} still serves the candidate of a rollout that has ended"
+          do: "Run headgate status on it to see why it cannot load the stable revision."
+
       # CRLs and short-lived certificates are always near their expiry, so they count only once they are due.
       - alert: HeadgateCertificateEnds
         expr: >-

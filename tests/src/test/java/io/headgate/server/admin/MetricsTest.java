@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.headgate.component.NodeComponent;
 import io.headgate.component.StatusRows;
 import io.headgate.drill.run.ReadinessStatus;
+import io.headgate.fleet.config.ConfigEditor;
 import io.headgate.fleet.membership.SharedConfigRow;
 import io.headgate.fleet.secrets.FleetSecrets;
 import io.headgate.fleet.secrets.SealingKeyStatus;
@@ -20,6 +21,11 @@ import io.headgate.node.status.NodeStatus;
 import io.headgate.node.warmup.WarmUpRow;
 import io.headgate.process.JvmRow;
 import io.headgate.ratelimit.share.ShareSyncRow;
+import io.headgate.rollout.analysis.AnalysisScope;
+import io.headgate.rollout.node.RolloutRow;
+import io.headgate.rollout.state.Rollout;
+import io.headgate.rollout.state.RolloutRequest;
+import io.headgate.rollout.state.RolloutResult;
 import io.headgate.server.testing.RunningNode;
 import io.headgate.telemetry.MetricDescriptor;
 import io.headgate.testkit.Await;
@@ -149,6 +155,19 @@ final class MetricsTest {
         }
     }
 
+    private static Rollout abortedRollout() {
+        var request = new RolloutRequest(
+                new ConfigEditor.Attribution("2030-01-31T08:00:00Z", "ci", ""),
+                1,
+                "hash",
+                "pools/api",
+                /* force= */ false,
+                60,
+                List.of(),
+                AnalysisScope.general(List.of(), List.of()));
+        return Rollout.after(/* previous= */ null, "a", request).ended(RolloutResult.aborted("", Instant.EPOCH));
+    }
+
     /** All metrics of a node except those of its store, which docs/reference/store.md lists. */
     private static Stream<MetricDescriptor> metrics() {
         return Stream.concat(NodeStatus.RELATION.metrics().stream(), JvmRow.RELATION.metrics().stream());
@@ -172,6 +191,7 @@ final class MetricsTest {
             @Override
             public void report(StatusRows status) {
                 status.put(SharedConfigRow.RELATION, shared);
+                status.put(RolloutRow.RELATION, new RolloutRow(abortedRollout(), /* isCandidate= */ false, 0));
                 status.put(SiteStatusRow.RELATION, new SiteStatusRow("east", 1, /* drainedBy= */ null));
 
                 status.put(ShareSyncRow.RELATION, new ShareSyncRow("edge-1", 9.5, 2L, 0L));

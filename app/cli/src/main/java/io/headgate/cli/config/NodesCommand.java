@@ -9,9 +9,13 @@ import io.headgate.fleet.membership.NodeRegistry;
 import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.membership.NodeRow;
 import io.headgate.fleet.store.UnparsableRecordException;
+import io.headgate.rollout.state.NodeAnalysis;
+import io.headgate.rollout.state.RolloutRepository;
 import io.headgate.store.Bytes;
+import io.headgate.store.Store;
 import io.headgate.telemetry.Relation;
 import io.headgate.telemetry.RowCells;
+import io.headgate.telemetry.StatusColumn;
 import io.headgate.telemetry.TextTable;
 import io.headgate.telemetry.TextTable.Column;
 import java.time.Instant;
@@ -51,17 +55,50 @@ public final class NodesCommand implements Callable<Integer> {
             List<NodeReport> nodes = NodeReport.withPlaceholders(store, warn);
             List<NodeRegistry.Entry> absent = NodeRegistry.absentBeside(nodes, store, warn);
             ConfigRevision newest = nodes.isEmpty() ? ConfigRevision.NONE : new ConfigRepository(store).newest();
-            Relation<NodeReport> present = NodeRow.present(newest, Instant.now());
+            SortedMap<String, Long> candidates = candidates(store);
+            Relation<NodeReport> present = NodeRow.present(newest, Instant.now())
+                    .with(StatusColumn.optionalCount(
+                            "candidate",
+                            "The rollout whose candidate the node serves on top of its revision; null for none.",
+                            node -> candidates.get(node.node())));
             List<RowCells> rows = new ArrayList<>();
             nodes.forEach(node -> rows.add(RowCells.of(present, present.json(node))));
             absent.forEach(node -> rows.add(RowCells.of(NodeRow.ABSENT, NodeRow.ABSENT.json(node))));
             client.print(
                     rows.isEmpty()
                             ? "no nodes are registered\n"
-                            : TextTable.of(rows).render() + zones(nodes) + scaling(ScalingController.orders(store)),
+                            : TextTable.of(rows).render()
+                                    + rollout(candidates)
+                                    + zones(nodes)
+                                    + scaling(ScalingController.orders(store)),
                     rows.stream().map(RowCells::json).toList());
             return CommandLine.ExitCode.OK;
         });
+    }
+
+    /** Returns the nodes that serve a candidate, each with the number of its rollout. */
+    private SortedMap<String, Long> candidates(Store store) {
+        var repository = new RolloutRepository(store);
+        SortedMap<String, Long> candidates = new TreeMap<>();
+        try {
+            repository
+                    .latest()
+                    .ifPresent(rollout -> repository.analyses(rollout).stream()
+                            .filter(node -> node.serving() == NodeAnalysis.Serving.CANDIDATE)
+                            .forEach(node -> candidates.put(node.node(), rollout.number())));
+        } catch (UnparsableRecordException damaged) {
+            client.warn(String.valueOf(damaged.getMessage()));
+        }
+        return candidates;
+    }
+
+    private static String rollout(SortedMap<String, Long> candidates) {
+        if (candidates.isEmpty()) {
+            return "";
+        }
+        var table = new TextTable(Column.number("ROLLOUT"), Column.text("NODES THAT SERVE ITS CANDIDATE"));
+        table.row(Long.toString(candidates.firstEntry().getValue()), String.join(" ", candidates.keySet()));
+        return "\n" + table.render();
     }
 
     /** {@code headgate nodes remove}. */

@@ -44,6 +44,7 @@ import io.headgate.ratelimit.RateLimitRow;
 import io.headgate.ratelimit.envoy.RateLimitListenerRow;
 import io.headgate.ratelimit.quota.UsageRow;
 import io.headgate.ratelimit.share.ShareSyncRow;
+import io.headgate.rollout.node.RolloutRow;
 import io.headgate.telemetry.EventRow;
 import io.headgate.telemetry.MetricDescriptor;
 import io.headgate.telemetry.NodeEvent;
@@ -156,6 +157,10 @@ public record NodeStatus(
                             "shared",
                             "State of the shared configuration; null if the configuration is a file.",
                             SharedConfigRow.RELATION),
+                    reportedPart(
+                            "rollout",
+                            "The running or last staged rollout; null if there was none.",
+                            RolloutRow.RELATION),
                     reportedPart(
                             "kubernetes",
                             "State of the Kubernetes controller; null without --kubernetes.",

@@ -154,3 +154,38 @@ tests:
       - expr: count by (alertname, topic) (ALERTS{alertstate="firing"})
         eval_time: 12m
         exp_samples: [{ labels: '{alertname="HeadgateBacklogOld",topic="orders"}', value: 1 }]
+
+  - name: a rollback fires for an hour, and a promotion does not
+    interval: 1m
+    input_series:
+      - { series: 'headgate_rollout_state{job="bad",instance="a",state="rolled-back"}', values: 1x90 }
+      - { series: 'headgate_rollout_ended_timestamp_seconds{job="bad",instance="a"}', values: 0x90 }
+      - { series: 'headgate_rollout_state{job="good",instance="b",state="rolled-back"}', values: 0x90 }
+      - { series: 'headgate_rollout_state{job="good",instance="b",state="promoted"}', values: 1x90 }
+      - { series: 'headgate_rollout_ended_timestamp_seconds{job="good",instance="b"}', values: 0x90 }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{ labels: '{alertname="HeadgateRolloutRolledBack",job="bad"}', value: 1 }]
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 70m
+        exp_samples: []
+
+  - name: a stalled rollout and a node that keeps its candidate fire, and a long bake time does not
+    interval: 1m
+    input_series:
+      - { series: 'headgate_rollout_stage_seconds{job="stalled"}', values: 0+60x30 }
+      - { series: 'headgate_rollout_bake_seconds{job="stalled"}', values: 60x30 }
+      - { series: 'headgate_config_store_up{job="stalled"}', values: 1x30 }
+      - { series: 'headgate_rollout_stage_seconds{job="baking"}', values: 0+60x30 }
+      - { series: 'headgate_rollout_bake_seconds{job="baking"}', values: 3600x30 }
+      - { series: 'headgate_rollout_candidate{job="baking"}', values: 1x30 }
+      - { series: 'headgate_config_store_up{job="baking"}', values: 1x30 }
+      - { series: 'headgate_rollout_candidate{job="ended"}', values: 1x30 }
+      - { series: 'headgate_rollout_ended_timestamp_seconds{job="ended"}', values: 0x30 }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="HeadgateRolloutStalled",job="stalled"}', value: 1 }
+          - { labels: '{alertname="HeadgateCandidateNotReverted",job="ended"}', value: 1 }

@@ -2,6 +2,7 @@ package io.headgate.rollout.node;
 
 import io.headgate.component.NodeComponent;
 import io.headgate.component.NodeContext;
+import io.headgate.component.StatusRows;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.fleet.CandidateSlot;
 import io.headgate.fleet.SharedConfigSource;
@@ -51,6 +52,18 @@ public final class RolloutComponent implements NodeComponent {
 
     private String sampledRollout = "";
     private long sampledNanos;
+
+    /** Written by {@link #maintain}, and read by status requests. */
+    private volatile @Nullable StageStart stageStart;
+
+    /** The time at which this node first saw a stage of a running rollout. */
+    private record StageStart(String rollout, int stage, long nanos) {
+        boolean isOf(Rollout other) {
+            return other.running()
+                    && other.id().equals(rollout)
+                    && other.progress().stage() == stage;
+        }
+    }
 
     /** @param counters reads the node's current counters */
     public RolloutComponent(NodeContext context, SharedConfigSource shared, Supplier<NodeCounters> counters) {
@@ -139,6 +152,10 @@ public final class RolloutComponent implements NodeComponent {
                     NodeEvent.Kind.ROLLOUT, "reverting to the stable revision, because the store is unavailable");
         }
         Rollout rollout = participant.latest();
+        StageStart start = stageStart;
+        if (rollout != null && rollout.running() && (start == null || !start.isOf(rollout))) {
+            stageStart = new StageStart(rollout.id(), rollout.progress().stage(), nowNanos);
+        }
         if (rollout == null || !rollout.running() || active == null) {
             sampler = null;
         } else if (sampler == null || !sampledRollout.equals(rollout.id())) {
@@ -155,6 +172,19 @@ public final class RolloutComponent implements NodeComponent {
                     && !analysis.anomalies(SignalAnomaly.Level.SUSPECT).isEmpty()) {
                 shared.pollNow();
             }
+        }
+    }
+
+    @Override
+    public void report(StatusRows status) {
+        Rollout rollout = participant.latest();
+        if (rollout != null) {
+            StageStart start = stageStart;
+            long stageNanos = start != null && start.isOf(rollout) ? System.nanoTime() - start.nanos : 0;
+            status.put(
+                    RolloutRow.RELATION,
+                    new RolloutRow(
+                            rollout, shared.candidates().active() != null, TimeUnit.NANOSECONDS.toSeconds(stageNanos)));
         }
     }
 }
