@@ -59,7 +59,7 @@ public final class CusumScore {
      */
     public List<FailureTally> add(FailureTally counts, double ratio, double seconds, double threshold) {
         double limit = Math.min(seconds, MAX_INTERVAL_SECONDS);
-        score = Math.clamp(score + Math.clamp(ratio, -limit, limit), FLOOR, threshold + 1);
+        score = Math.clamp(score + Math.clamp(ratio, -limit, limit), FLOOR, threshold);
         if (recent.size() == MAX_RECENT_INTERVALS) {
             recent.removeFirst();
         }

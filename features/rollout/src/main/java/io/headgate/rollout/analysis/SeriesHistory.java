@@ -154,7 +154,7 @@ final class SeriesHistory {
         } else if (past.total() == 0 && parent != null) {
             failures = Math.max(0, failures - INHERITED_FAILURES * parent.perSecond(parent.past.failed()) * seconds);
         }
-        return model.logLikelihoodRatio(reference, counts.successes(), failures);
+        return model.logLikelihoodRatio(reference, test.recent().rate(), counts.successes(), failures);
     }
 
     private double perSecond(long count) {

@@ -26,6 +26,8 @@ public record SignalAnomaly(
     /** The rise from which clients notice an outage. */
     private static final double SEVERE_RISE = 0.2;
 
+    private static final double DECISIVE_RISE = 0.5;
+
     /** The strength of the evidence. */
     public enum Level {
         /** Enough to explain the same anomaly on another node. */
@@ -46,14 +48,18 @@ public record SignalAnomaly(
         return level == Level.ALARM && rise() >= SEVERE_RISE;
     }
 
+    /** Returns whether most attempts fail that used to succeed. */
+    public boolean decisive() {
+        return rise() >= DECISIVE_RISE;
+    }
+
     /** Returns whether another node's anomalies include this one, at a comparable size. */
     public boolean isAmong(List<SignalAnomaly> others) {
         // A full list is an outage of many subjects, of which the two nodes may have listed different ones.
         boolean isFull = others.size() >= AnomalyDetector.MAX_ANOMALIES;
         return others.stream()
                 .filter(other -> other.signal == signal)
-                .filter(other ->
-                        isFull || other.series.equals(series) || (other.series.equals(parent) && past.total() == 0))
+                .filter(other -> isFull || other.series.equals(series) || other.series.equals(parent))
                 .anyMatch(other -> other.rise() * COMPARABLE >= rise());
     }
 

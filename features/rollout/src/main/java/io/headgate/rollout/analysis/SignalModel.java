@@ -48,6 +48,14 @@ public record SignalModel(Cause cause, double margin, double effect) {
      * @param reference the counts that the subject has without the change
      */
     public double logLikelihoodRatio(FailureTally reference, double successes, double failures) {
+        return logLikelihoodRatio(reference, /* recentRate= */ 0, successes, failures);
+    }
+
+    /**
+     * Like the shorter form, but takes a harmful change to cause at least half the recent failure rate. A few successes
+     * then show that a burst has ended, although they would be too few to rule out the smallest harm.
+     */
+    public double logLikelihoodRatio(FailureTally reference, double recentRate, double successes, double failures) {
         double squared = CONFIDENCE * CONFIDENCE;
         double upper = reference.failed() + squared / 2 + CONFIDENCE * Math.sqrt(reference.failed() + squared / 4);
         double harmless = Math.max(reference.rate(), upper / (reference.total() + PRIOR_ATTEMPTS)) + margin;
@@ -55,7 +63,7 @@ public record SignalModel(Cause cause, double margin, double effect) {
             return 0;
         }
         double doubled = 2 * harmless / (1 + harmless);
-        double harmful = doubled + effect * (1 - doubled);
+        double harmful = Math.max(doubled + effect * (1 - doubled), recentRate / 2);
         return failures * Math.log(harmful / harmless) + successes * Math.log((1 - harmful) / (1 - harmless));
     }
 }

@@ -6,16 +6,14 @@ import io.headgate.rollout.state.NodeAnalysis;
 import io.headgate.rollout.state.NodeAnalysis.Serving;
 import io.headgate.rollout.state.RolloutProgress;
 import io.headgate.rollout.state.RolloutResult.Evidence;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /** Compares the alarms of the nodes that serve a candidate with the other nodes' reports. Immutable. */
 final class PeerComparison {
-    /** An alarm this soon after a node's activation began with it. */
-    private static final int FRESH_SECONDS = 15;
-
-    private static final int MAX_EVIDENCE = 5;
     private static final int MAX_NAMED_PEERS = 3;
 
     private final List<NodeAnalysis> candidates;
@@ -36,20 +34,47 @@ final class PeerComparison {
         return candidates;
     }
 
-    /** Returns some of the alarms that no comparable node on the stable revision shares. */
-    List<Evidence> unexplained() {
+    /** Returns the anomalies of at least this level that no comparable node on the stable revision shares. */
+    List<Evidence> unexplained(SignalAnomaly.Level level) {
+        List<Evidence> all = new ArrayList<>();
+        for (NodeAnalysis node : candidates) {
+            for (SignalAnomaly anomaly : node.anomalies(level)) {
+                List<NodeAnalysis> peers = peers(node, anomaly);
+                if (peers.stream().noneMatch(peer -> anomaly.isAmong(peer.anomalies()))) {
+                    all.add(new Evidence(
+                            node.node(),
+                            anomaly,
+                            peers.stream()
+                                    .map(NodeAnalysis::node)
+                                    .limit(MAX_NAMED_PEERS)
+                                    .toList()));
+                }
+            }
+        }
+        return all;
+    }
+
+    /** Returns the report from which the evidence comes. */
+    NodeAnalysis source(Evidence evidence) {
         return candidates.stream()
-                .flatMap(node -> node.anomalies(SignalAnomaly.Level.ALARM).stream()
-                        .filter(alarm -> peers(node, alarm).stream().noneMatch(peer -> alarm.isAmong(peer.anomalies())))
-                        .map(alarm -> new Evidence(
-                                node.node(),
-                                alarm,
-                                peers(node, alarm).stream()
-                                        .map(NodeAnalysis::node)
-                                        .limit(MAX_NAMED_PEERS)
-                                        .toList())))
-                .limit(MAX_EVIDENCE)
+                .filter(each -> each.node().equals(evidence.node()))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Returns whether other nodes at the same site serve the candidate to clients, and none has the anomaly. */
+    boolean isIsolated(Evidence evidence) {
+        NodeAnalysis node = source(evidence);
+        List<NodeAnalysis> others = candidates.stream()
+                .filter(other -> !other.node().equals(node.node())
+                        && Objects.equals(other.site(), node.site())
+                        && other.successes() > 0)
                 .toList();
+        return !others.isEmpty() && failing(evidence).count() == 1;
+    }
+
+    private Stream<NodeAnalysis> failing(Evidence evidence) {
+        return candidates.stream().filter(each -> evidence.anomaly().isAmong(each.anomalies()));
     }
 
     /** Nodes at the same site share their backends and network, so other sites count only if there are none. */
@@ -68,19 +93,12 @@ final class PeerComparison {
     }
 
     /**
-     * Returns whether an outage could explain the evidence as well as the candidate does: several nodes have begun to
-     * fail together, long after some of them got the candidate, and no node on the stable revision is at the same site.
+     * Returns whether an outage could explain the evidence as well as the candidate does: several nodes fail together,
+     * and no node on the stable revision is at the same site.
      */
     boolean isAmbiguous(Evidence evidence) {
-        NodeAnalysis node = candidates.stream()
-                .filter(each -> each.node().equals(evidence.node()))
-                .findFirst()
-                .orElseThrow();
-        List<NodeAnalysis> failing = candidates.stream()
-                .filter(each -> evidence.anomaly().isAmong(each.anomalies()))
-                .toList();
-        return failing.size() > 1
-                && failing.stream().anyMatch(each -> each.candidateSeconds() >= FRESH_SECONDS)
+        NodeAnalysis node = source(evidence);
+        return failing(evidence).count() > 1
                 && peers(node, evidence.anomaly()).stream().noneMatch(peer -> Objects.equals(peer.site(), node.site()));
     }
 }

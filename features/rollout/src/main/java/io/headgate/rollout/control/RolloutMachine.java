@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides from the nodes' reports whether a rollout advances, waits or is rolled back. Sans-I/O; confined to one
- * thread. Its only state is how long each report has been stale, so a new leader continues where the last one stopped.
+ * thread. Its only state is timers, so a new leader continues where the last one stopped.
  *
  * <pre>
  *                                    the last stage has passed
@@ -47,10 +47,11 @@ public final class RolloutMachine {
     /** How long nodes that have their baseline wait for those that do not. */
     private static final int STRAGGLER_SECONDS = 10;
 
-    /** The time in which a control shows whether it still fails. */
-    private static final int CONTROL_SECONDS = 4;
+    /** The time after which a control can show that it still fails. */
+    private static final int CONTROL_SECONDS = 2;
 
     private static final int MAX_CONTROLS = 3;
+    private static final int MAX_EVIDENCE = 5;
 
     /** The least time by which a suspicion prolongs a stage. */
     private static final int MIN_EXTENSION_SECONDS = 30;
@@ -73,6 +74,7 @@ public final class RolloutMachine {
     private record Freshness(String mark, long sinceNanos) {}
 
     private final Map<String, Freshness> freshness = new HashMap<>();
+    private final AlarmConfirmation alarms = new AlarmConfirmation();
     private String rolloutId = "";
     private long lastStepNanos;
 
@@ -84,6 +86,7 @@ public final class RolloutMachine {
     public Decision step(Rollout rollout, List<NodeAnalysis> analyses, Set<String> expected, long nowNanos) {
         if (!rollout.id().equals(rolloutId) || nowNanos - lastStepNanos > GAP_NANOS) {
             freshness.clear();
+            alarms.clear();
         }
         rolloutId = rollout.id();
         lastStepNanos = nowNanos;
@@ -102,12 +105,11 @@ public final class RolloutMachine {
         var comparison = new PeerComparison(progress, reports.values());
         String control = progress.control();
         if (control != null && isSettling(control, reports.get(control), progress, nowNanos)) {
+            alarms.clear();
             return new Decision.Continue(progress);
         }
-        List<Evidence> evidence = comparison.unexplained();
-        return evidence.isEmpty()
-                ? bake(rollout, comparison.candidates(), reports)
-                : judge(progress, comparison, evidence);
+        List<Evidence> evidence = alarms.confirmed(progress, comparison, nowNanos);
+        return evidence.isEmpty() ? bake(rollout, comparison, reports) : judge(progress, comparison, evidence);
     }
 
     private Decision begin(Rollout rollout, Map<String, NodeAnalysis> reports, Set<String> expected) {
@@ -173,13 +175,19 @@ public final class RolloutMachine {
                     first.node(),
                     "several nodes fail, so " + first.node() + " is back on the stable revision for comparison"));
         }
+        return rollBack(evidence);
+    }
+
+    private static Decision rollBack(List<Evidence> evidence) {
+        Evidence first = evidence.getFirst();
         return new Decision.RollBack(
                 first.anomaly().subject() + " failed the gate "
                         + first.anomaly().signal() + " on " + first.node(),
-                evidence);
+                evidence.subList(0, Math.min(evidence.size(), MAX_EVIDENCE)));
     }
 
-    private Decision bake(Rollout rollout, List<NodeAnalysis> candidates, Map<String, NodeAnalysis> reports) {
+    private Decision bake(Rollout rollout, PeerComparison comparison, Map<String, NodeAnalysis> reports) {
+        List<NodeAnalysis> candidates = comparison.candidates();
         RolloutProgress progress = rollout.progress();
         if (progress.mode() == Mode.SKIPPING) {
             return finish(progress, Verdict.SKIPPED, reports);
@@ -195,20 +203,34 @@ public final class RolloutMachine {
         if (progress.control() != null && suspects.isEmpty()) {
             return enter(progress, progress, progress.stage(), reports);
         }
-        if (suspects.stream().anyMatch(SignalAnomaly::severe)) {
+        int bake = rollout.request().bakeSeconds();
+        boolean isBaked =
+                progress.mode() != Mode.PAUSED && candidates.stream().allMatch(node -> node.seconds() >= bake);
+        boolean isOutage = suspects.stream().anyMatch(SignalAnomaly::severe)
+                && comparison.unexplained(SignalAnomaly.Level.ALARM).isEmpty();
+        long prolongedNanos = staleNanos("/bake", progress.step() + " " + isBaked + " " + isOutage, lastStepNanos);
+        if (isOutage) {
             return new Decision.Continue(
                     progress.waitingFor("waiting for the end of an outage that nodes on the stable revision have too"));
         }
-        int seconds = candidates.stream().mapToInt(NodeAnalysis::seconds).min().orElse(0);
-        int bake = rollout.request().bakeSeconds();
-        if (seconds < bake || progress.mode() == Mode.PAUSED) {
+        if (!isBaked) {
             return new Decision.Continue(progress.control() == null ? progress.waitingFor("") : progress);
         }
-        if (!suspects.isEmpty() && seconds < bake + Math.max(bake, MIN_EXTENSION_SECONDS)) {
+        if (suspects.isEmpty()) {
+            return finish(
+                    progress,
+                    successes(progress, reports) >= MIN_REQUESTS ? Verdict.PASSED : Verdict.UNVERIFIED,
+                    reports);
+        }
+        if (prolongedNanos < TimeUnit.SECONDS.toNanos(Math.max(bake, MIN_EXTENSION_SECONDS))) {
             return new Decision.Continue(progress.waitingFor("prolonged, because the results are inconclusive"));
         }
-        boolean isVerified = suspects.isEmpty() && successes(progress, reports) >= MIN_REQUESTS;
-        return finish(progress, isVerified ? Verdict.PASSED : Verdict.UNVERIFIED, reports);
+        // The traffic may be too light for an alarm.
+        List<Evidence> decisive = comparison.unexplained(SignalAnomaly.Level.SUSPECT).stream()
+                .filter(each -> each.anomaly().level() == SignalAnomaly.Level.ALARM
+                        || each.anomaly().decisive())
+                .toList();
+        return decisive.isEmpty() ? finish(progress, Verdict.UNVERIFIED, reports) : rollBack(decisive);
     }
 
     private static long successes(RolloutProgress progress, Map<String, NodeAnalysis> reports) {
