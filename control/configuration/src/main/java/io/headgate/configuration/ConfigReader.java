@@ -67,6 +67,17 @@ public final class ConfigReader {
                 () -> readFile(file, policy, scope, ReferencedFiles.Missing.REFUSED, opening, accepted));
     }
 
+    /** Reads a text in place of the content of {@code file}. */
+    static ConfigResult readAs(
+            Path file, String text, ExposurePolicy policy, Consumer<Path> opening, ConfigCache accepted) {
+        return attempt(file.toString(), accepted, () -> {
+            var problems = new ProblemCollector();
+            YamlNode root = YamlReader.read(file.toString(), text, EnvironmentTag.EXPAND, problems);
+            var files = new ReferencedFiles(folderOf(file), Instant.now(), opening, accepted);
+            return read(root, files.exposing(policy), Scope.COMPLETE, problems);
+        });
+    }
+
     /** Reads a file to which a {@link ConfigOverlay} adds, and which therefore needs no listeners. */
     public static ConfigResult readForOverlay(Path file) {
         return read(file, ExposurePolicy.of(file), Scope.BASE, _ -> {}, new ConfigCache());
@@ -100,11 +111,20 @@ public final class ConfigReader {
         // Files are missing elsewhere only for a configuration that is going to be shared.
         var environment = missing == ReferencedFiles.Missing.ELSEWHERE ? EnvironmentTag.REJECT : EnvironmentTag.EXPAND;
         YamlNode root = YamlReader.read(file, environment, problems);
-        Path folder = file.toAbsolutePath().normalize().getParent();
-        Path base = folder == null ? Path.of("").toAbsolutePath() : folder;
         var files = new ReferencedFiles(
-                base, Instant.now(), opening, accepted, missing, /* bounds= */ null, /* isFromOthers= */ false);
+                folderOf(file),
+                Instant.now(),
+                opening,
+                accepted,
+                missing,
+                /* bounds= */ null,
+                /* isFromOthers= */ false);
         return read(root, files.exposing(policy), scope, problems);
+    }
+
+    private static Path folderOf(Path file) {
+        Path folder = file.toAbsolutePath().normalize().getParent();
+        return folder == null ? Path.of("").toAbsolutePath() : folder;
     }
 
     private static ConfigResult attempt(String name, ConfigCache accepted, Callable<ConfigResult> reading) {

@@ -75,6 +75,17 @@ public final class ConfigReloader {
         }
     }
 
+    /** Decides what becomes active after each read of the source. Called on the thread of the {@link ConfigReloader}. */
+    @FunctionalInterface
+    public interface Gate {
+        /**
+         * Activates what was read, another configuration, or none.
+         *
+         * @return whether it has activated one
+         */
+        boolean admit(ConfigResult read);
+    }
+
     private final ConfigSource source;
     private final @Nullable String site;
     private final PersistenceSecretSource secret;
@@ -102,6 +113,9 @@ public final class ConfigReloader {
     private final FileChangeDetector seen = new FileChangeDetector();
 
     private long revision;
+
+    /** Null if whatever is read is activated. */
+    private @Nullable Gate gate;
 
     /**
      * @param site the site whose endpoints are preferred; null: the first one of the first file that is accepted
@@ -132,16 +146,48 @@ public final class ConfigReloader {
     public boolean load() {
         seen.forget();
         return switch (Attempt.at(() -> source.read(seen::opening, accepted))) {
-            case Attempt.Made<ConfigResult>(ConfigResult.Valid(var configuration, var warnings)) -> {
+            case Attempt.Made<ConfigResult>(var read) -> gate == null ? activate(read) : gate.admit(read);
+            case Attempt.Failed<ConfigResult>(var why) -> refused(List.of(why));
+        };
+    }
+
+    /** Passes the result of each later {@link #load} to a gate. */
+    public void gateBy(Gate next) {
+        gate = next;
+    }
+
+    /** Reads another source. Until the next {@link #load}, its files count for {@link #hasChanged} too. */
+    public ConfigResult read(ConfigSource other) {
+        return other.read(seen::opening, accepted);
+    }
+
+    /** Reports the problems of a result to the owner, and activates it if it is valid. Returns whether it is active. */
+    public boolean activate(ConfigResult read) {
+        return switch (read) {
+            case ConfigResult.Valid(var configuration, var warnings) -> {
                 warnings.forEach(owner::report);
                 yield apply(configuration);
             }
-            case Attempt.Made<ConfigResult>(ConfigResult.Invalid(var problems)) -> {
+            case ConfigResult.Invalid(var problems) -> {
                 problems.forEach(owner::report);
                 yield refused(problems.stream().map(ConfigProblem::toString).toList());
             }
-            case Attempt.Failed<ConfigResult>(var why) -> refused(List.of(why));
         };
+    }
+
+    /** Activates a configuration as a new revision, or returns the reason for its rejection without reporting it. */
+    public Optional<String> tryActivate(Configuration read) {
+        return problemOf(() -> owner.overlay().apply(read, new NewRevision(read)));
+    }
+
+    /** Reports to the owner that the source's configuration is not the active one. */
+    public void reject(List<String> reasons) {
+        refused(reasons);
+    }
+
+    /** Returns the active revision; 0 before the first. */
+    public long revision() {
+        return revision;
     }
 
     /** Whether a file has changed since the last reading, which may have refused what it was then. */
@@ -183,7 +229,7 @@ public final class ConfigReloader {
     }
 
     private boolean apply(Configuration read) {
-        Optional<String> problem = problemOf(() -> owner.overlay().apply(read, new NewRevision(read)));
+        Optional<String> problem = tryActivate(read);
         if (problem.isPresent()) {
             return refused(List.of(problem.get()));
         }

@@ -52,6 +52,17 @@ public interface ConfigSource {
     }
 
     /**
+     * A text that is read as if a file contained it: with this process's environment, and the current files that it
+     * names.
+     *
+     * @param data the node's data directory, which the text may not expose
+     */
+    static ConfigSource ofText(Path file, String text, Path data) {
+        ExposurePolicy policy = ExposurePolicy.of(file).withDataDirectory(data);
+        return (opening, accepted) -> ConfigReader.readAs(file, text, policy, opening, accepted);
+    }
+
+    /**
      * A file to which a {@link ConfigOverlay} adds, and which therefore needs no listeners.
      *
      * @param data the node's data directory, which the file may not expose

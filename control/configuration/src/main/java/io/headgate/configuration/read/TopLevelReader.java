@@ -97,7 +97,9 @@ public final class TopLevelReader {
         var announce = top.duration("announce", Configuration.DEFAULT_ANNOUNCE, Configuration.ANNOUNCE);
         var drain = top.duration("drain", Configuration.DEFAULT_DRAIN, Configuration.DRAIN);
         var tunnelDrain = tunnelDrain(top, drain);
-        var rollout = top.read(RolloutPolicy.KEY, value -> value.object(section -> RolloutPolicy.read(section, sites)));
+        boolean isShared = files.isFromOthers() || files.missing() == ReferencedFiles.Missing.ELSEWHERE;
+        var rollout = top.read(
+                RolloutPolicy.KEY, value -> value.object(section -> RolloutPolicy.read(section, sites, isShared)));
         var inquiries = new RateLimitListenerReader(limits, named.all(ObjectKind.LIMITS), files);
         var clientAuth = new ClientAuthReader(certificateFiles, sql == null ? null : sql.clientAuthority());
         var listenerTls = new ListenerTlsReader(objects.names(ObjectKind.ISSUERS), clientAuth);

@@ -44,6 +44,11 @@ public final class AnomalyDetector {
         }
     }
 
+    /** Notes that another candidate has replaced the current one. It is compared with the same past. */
+    public void replaceCandidate() {
+        histories.values().forEach(SeriesHistory::rearm);
+    }
+
     /** Takes the readings of one interval, which should last about a second. */
     public void step(List<SignalReading> readings, double seconds) {
         Map<Key, SignalReading> byKey = new HashMap<>();

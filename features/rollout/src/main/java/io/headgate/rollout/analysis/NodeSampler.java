@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 public final class NodeSampler {
     private static final ListenerStats NO_CLIENTS = new ListenerStats();
 
-    private final AnalysisScope scope;
+    private AnalysisScope scope;
     private final RouteSampler routes;
 
     private Configuration active;
@@ -67,6 +67,12 @@ public final class NodeSampler {
             stableHosts = hostsOf(next);
         }
         uncertified = hasCandidate ? LostCertificates.between(stable, next, previous.now()) : List.of();
+    }
+
+    /** Uses another scope from now on, and keeps what it has learnt. */
+    public void rescope(AnalysisScope next) {
+        scope = next;
+        routes.rescope(next);
     }
 
     /** Discards the current interval, and starts another. */

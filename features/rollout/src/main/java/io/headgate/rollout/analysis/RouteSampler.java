@@ -27,13 +27,17 @@ final class RouteSampler {
 
     private static final RouteStats NOTHING = new RouteStats();
 
-    private final AnalysisScope scope;
+    private AnalysisScope scope;
 
     /** For each series, the first latency bucket that is slow. Learnt on the stable revision. */
     private final Map<String, Integer> slowBuckets = new HashMap<>();
 
     RouteSampler(AnalysisScope scope) {
         this.scope = scope;
+    }
+
+    void rescope(AnalysisScope next) {
+        scope = next;
     }
 
     /** The counters of one series at the start and the end of an interval. */

@@ -81,6 +81,11 @@ final class SeriesHistory {
         return interval.failed() > expected + 3 * Math.sqrt(expected) + 2;
     }
 
+    /** Forgets the evidence against a candidate that another has replaced. */
+    void rearm() {
+        test.arm();
+    }
+
     /** Notes that the node has begun or ceased to serve the candidate. */
     void serve(boolean isCandidate) {
         if (isCandidate) {

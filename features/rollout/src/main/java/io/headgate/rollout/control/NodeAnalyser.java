@@ -55,6 +55,13 @@ public final class NodeAnalyser {
         }
     }
 
+    /** Notes that another candidate has replaced the current one. */
+    public void replaceCandidate() {
+        candidateSeconds = 0;
+        detector.replaceCandidate();
+        restart();
+    }
+
     private void restart() {
         seconds = 0;
         successes = 0;

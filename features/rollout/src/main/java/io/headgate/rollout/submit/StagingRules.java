@@ -23,12 +23,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Determines which objects of a change can differ between nodes, and how long they must be watched. Stateless. */
-final class StagingRules {
+public final class StagingRules {
     /** The nodes act on these together, or one node does for all. */
     private static final Set<String> FLEET_WIDE_KINDS = Set.of(
             ObjectKind.SCALING.key(),
@@ -54,12 +55,7 @@ final class StagingRules {
      * @throws ConfigRejectedException if only a part of it can be staged
      */
     static boolean canStage(ConfigProposal proposal, @Nullable Configuration stable) {
-        Set<String> sharedLimits = Stream.concat(Stream.ofNullable(stable), Stream.of(proposal.next()))
-                .flatMap(configuration -> configuration.all(ObjectKind.LIMITS).stream())
-                .filter(limit -> limit instanceof QuotaConfig
-                        || (limit instanceof RateLimitConfig rate && rate.scope() == RateLimitConfig.Scope.GLOBAL))
-                .map(NamedLimit::name)
-                .collect(Collectors.toSet());
+        Predicate<ConfigObjectId> isFleetWide = fleetWide(stable, proposal.next());
         List<String> direct = new ArrayList<>();
         List<String> staged = new ArrayList<>();
         boolean hasFiles = false;
@@ -67,8 +63,7 @@ final class StagingRules {
             if (proposal.drains().contains(id)) {
                 direct.add("the drain of " + id);
             }
-            if (FLEET_WIDE_KINDS.contains(id.kind())
-                    || (id.kind().equals(ObjectKind.LIMITS.key()) && sharedLimits.contains(id.name()))) {
+            if (isFleetWide.test(id)) {
                 direct.add(id.toString());
             } else if (CarriedFileNames.isFile(id)) {
                 hasFiles = true;
@@ -89,29 +84,52 @@ final class StagingRules {
         return !staged.isEmpty() || (hasFiles && direct.isEmpty());
     }
 
-    /** Returns the policy's bake time, or the longer time in which the change takes effect. */
+    /** Returns a test for the objects that cannot be staged: all nodes must agree on them, or they hold data. */
+    public static Predicate<ConfigObjectId> fleetWide(@Nullable Configuration stable, Configuration next) {
+        Set<String> sharedLimits = Stream.concat(Stream.ofNullable(stable), Stream.of(next))
+                .flatMap(configuration -> configuration.all(ObjectKind.LIMITS).stream())
+                .filter(limit -> limit instanceof QuotaConfig
+                        || (limit instanceof RateLimitConfig rate && rate.scope() == RateLimitConfig.Scope.GLOBAL))
+                .map(NamedLimit::name)
+                .collect(Collectors.toSet());
+        return id -> FLEET_WIDE_KINDS.contains(id.kind())
+                || (id.kind().equals(ObjectKind.LIMITS.key()) && sharedLimits.contains(id.name()));
+    }
+
     static Duration bake(RolloutPolicy policy, ConfigProposal proposal, @Nullable Configuration stable) {
-        Set<String> pools = proposal.candidate().names("pools");
-        Stream<Duration> checks = proposal.next().pools().stream()
+        return bake(policy, proposal.candidate().objects(), stable, proposal.next());
+    }
+
+    /** Returns the policy's bake time, or the longer time in which a change of these objects takes effect. */
+    public static Duration bake(
+            RolloutPolicy policy, List<ConfigObjectId> changed, @Nullable Configuration stable, Configuration next) {
+        Set<String> pools = names(changed, "pools");
+        Stream<Duration> checks = next.pools().stream()
                 .filter(pool -> pools.contains(pool.name()))
                 .flatMap(pool -> Stream.ofNullable(pool.health()))
                 .map(HealthCheckConfig::schedule)
                 .map(schedule ->
                         schedule.interval().multipliedBy(schedule.unhealthy()).plus(DETECTION));
-        Duration demanded = Stream.concat(checks, stable == null ? Stream.empty() : cacheTimes(proposal, stable))
+        Duration demanded = Stream.concat(checks, stable == null ? Stream.empty() : cacheTimes(changed, stable, next))
                 .max(Comparator.naturalOrder())
                 .orElse(Duration.ZERO);
         return Collections.max(List.of(policy.bake(), Collections.min(List.of(demanded, MAX_DEMANDED_BAKE))));
     }
 
+    private static Set<String> names(List<ConfigObjectId> objects, String kind) {
+        return objects.stream()
+                .filter(id -> id.kind().equals(kind))
+                .map(ConfigObjectId::name)
+                .collect(Collectors.toSet());
+    }
+
     /** Resolvers get a changed response only when the old one has expired. */
-    private static Stream<Duration> cacheTimes(ConfigProposal proposal, Configuration stable) {
+    private static Stream<Duration> cacheTimes(
+            List<ConfigObjectId> changed, Configuration stable, Configuration after) {
         Map<String, SteeredHost> next = new HashMap<>();
-        proposal.next()
-                .hosts()
-                .forEach(host -> Optional.ofNullable(host.dns()).ifPresent(dns -> next.put(host.id(), dns)));
-        Set<String> hosts = proposal.candidate().names("hosts");
-        boolean haveSitesChanged = !proposal.candidate().names("sites").isEmpty();
+        after.hosts().forEach(host -> Optional.ofNullable(host.dns()).ifPresent(dns -> next.put(host.id(), dns)));
+        Set<String> hosts = names(changed, "hosts");
+        boolean haveSitesChanged = !names(changed, "sites").isEmpty();
         return stable.hosts().stream()
                 .filter(host -> haveSitesChanged
                         || (hosts.contains(host.id()) && !Objects.equals(host.dns(), next.get(host.id()))))
