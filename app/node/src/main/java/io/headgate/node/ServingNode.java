@@ -40,6 +40,7 @@ import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.ratelimit.node.QuotaComponent;
 import io.headgate.ratelimit.node.RateLimitComponent;
 import io.headgate.rollout.analysis.NodeCounters;
+import io.headgate.rollout.node.ImpactComponent;
 import io.headgate.rollout.node.RolloutComponent;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
@@ -129,6 +130,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             components.add(new SitesComponent(context, dns));
             SharedConfigSource shared = context.shared();
             if (shared != null) {
+                components.add(new ImpactComponent(context, shared, dns::recentQueries));
                 components.add(new RolloutComponent(context, shared, () -> counters(dns)));
             }
             kubernetes = cluster == null ? null : KubernetesComponent.addTo(components, cluster, context);

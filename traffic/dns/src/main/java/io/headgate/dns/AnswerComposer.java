@@ -71,12 +71,19 @@ final class AnswerComposer {
 
     private int node;
 
-    AnswerComposer() {
+    /** Null if queries are not recorded. */
+    private final @Nullable RecentQueries recent;
+
+    private long nowNanos;
+
+    AnswerComposer(@Nullable RecentQueries recent) {
+        this.recent = recent;
         Arrays.setAll(targets, _ -> new LookupName());
     }
 
     /** Says what will be answered; one call for each message. */
-    void begin(DnsSnapshot snapshot, QueryParser query, ClientAddress client, long random) {
+    void begin(DnsSnapshot snapshot, QueryParser query, ClientAddress client, long random, long nowNanos) {
+        this.nowNanos = nowNanos;
         this.snapshot = snapshot;
         this.query = query;
         this.client = client;
@@ -132,6 +139,9 @@ final class AnswerComposer {
                 rcode = NAME_ERROR;
                 negative(zone, QueryOutcome.NAME_ERROR);
                 return;
+            }
+            if (recent != null) {
+                recent.add(zone, found, name, nowNanos);
             }
             int flags = zone.flags(found);
             // The delegation's DS records, and only these, would be ours (RFC 4035, section 3.1.4.1).

@@ -42,7 +42,8 @@ public final class DnsResponder {
     private final @Nullable ServerCookies cookies;
     private final @Nullable ResponseRateLimiter limiter;
     private final QueryParser query = new QueryParser();
-    private final AnswerComposer composer = new AnswerComposer();
+    private final AnswerComposer composer;
+    private final @Nullable RecentQueries recent;
 
     private @Nullable DnsSnapshot snapshot;
     private long nowNanos;
@@ -69,10 +70,18 @@ public final class DnsResponder {
      * @param secret 16 random octets, which the accounts of the rate limit are found by
      */
     public DnsResponder(ResponderSettings settings, OctetString secret) {
-        this(settings, limiter(settings, secret));
+        this(settings, secret, /* recent= */ null);
     }
 
-    private DnsResponder(ResponderSettings settings, @Nullable ResponseRateLimiter limiter) {
+    /** Makes a responder that records the names that it answers in {@code recent}, unless that is null. */
+    public DnsResponder(ResponderSettings settings, OctetString secret, @Nullable RecentQueries recent) {
+        this(settings, limiter(settings, secret), recent);
+    }
+
+    private DnsResponder(
+            ResponderSettings settings, @Nullable ResponseRateLimiter limiter, @Nullable RecentQueries recent) {
+        this.recent = recent;
+        composer = new AnswerComposer(recent);
         this.settings = settings;
         this.limiter = limiter;
         maxUdpOctets = settings.maxUdpOctets();
@@ -92,7 +101,7 @@ public final class DnsResponder {
 
     /** Returns a responder for another thread, whose responses count towards the same rate limit. */
     public DnsResponder fork() {
-        return new DnsResponder(settings, limiter == null ? null : new ResponseRateLimiter(limiter));
+        return new DnsResponder(settings, limiter == null ? null : new ResponseRateLimiter(limiter), recent);
     }
 
     public ResponderSettings settings() {
@@ -215,7 +224,7 @@ public final class DnsResponder {
         } else if (type == TYPE_AXFR || type == TYPE_IXFR || (ofClass != CLASS_IN && ofClass != CLASS_ANY)) {
             notSupported(RCODE_REFUSED, QueryOutcome.REFUSED);
         } else {
-            composer.begin(served, query, client, random);
+            composer.begin(served, query, client, random, nowNanos);
             at = composer.compose(slot, out, message, at, limit);
             outcome = composer.outcome();
             rcode = composer.rcode();

@@ -5,7 +5,9 @@ import io.headgate.configuration.objects.ConfigDiff;
 import io.headgate.configuration.objects.ConfigFiles;
 import io.headgate.fleet.config.ConfigEditor;
 import io.headgate.fleet.config.ConfigEditor.EditRequest;
+import io.headgate.fleet.config.ConfigProposal;
 import io.headgate.fleet.config.ConfigRepository;
+import io.headgate.rollout.impact.ChangeInspector;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -21,7 +23,7 @@ import picocli.CommandLine.Parameters;
         name = "diff",
         description = {
             "Show the changes that a revision of the shared configuration made, the differences between"
-                    + " two revisions, or the changes that applying files would make."
+                    + " two revisions, or the changes that applying files would make, with their effect on traffic."
         },
         mixinStandardHelpOptions = true)
 public final class ConfigDiffCommand implements Callable<Integer> {
@@ -58,9 +60,10 @@ public final class ConfigDiffCommand implements Callable<Integer> {
             } else {
                 ConfigFiles files = ConfigFiles.read(what.stream().map(Path::of).toList());
                 var edit = new EditRequest(files.objects(), Set.of(), isWhole, null, /* force= */ true);
-                diffs = new ConfigEditor(shared, ConfigFiles.elsewhere(files.folder()))
-                        .preview(isCarrying ? edit.carrying(new CarryKey(client)) : edit)
-                        .diffs();
+                var editor = new ConfigEditor(shared, ConfigFiles.elsewhere(files.folder()));
+                ConfigProposal proposal = editor.propose(isCarrying ? edit.carrying(new CarryKey(client)) : edit);
+                diffs = proposal.diffs();
+                new ChangeInspector(store, editor).warnings(proposal).forEach(client::warn);
             }
             client.print(diffs.isEmpty() ? "no difference\n" : ConfigDiff.text(diffs), diffs);
             return CommandLine.ExitCode.OK;

@@ -15,6 +15,7 @@ import io.headgate.configuration.model.SiteDrain;
 import io.headgate.configuration.model.ZoneConfig;
 import io.headgate.dns.DnsCookieSecrets;
 import io.headgate.dns.DnsSnapshot;
+import io.headgate.dns.RecentQueries;
 import io.headgate.dns.ResponderSettings;
 import io.headgate.dns.ResponseRateLimit;
 import io.headgate.dns.server.DnsListenerStats;
@@ -394,6 +395,12 @@ public final class DnsNode implements NodeComponent {
             serving.take(new Input.Writers(sites));
             return true;
         });
+    }
+
+    /** Returns the times at which names were last queried; null without DNS. */
+    public @Nullable RecentQueries recentQueries() {
+        Running serving = running;
+        return serving == null ? null : serving.server.recentQueries();
     }
 
     /** Returns the counters of each address; empty without DNS. */

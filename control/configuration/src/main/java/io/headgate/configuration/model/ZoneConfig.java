@@ -19,4 +19,9 @@ public record ZoneConfig(
         RecordData.Soa soa,
         int ttlSeconds,
         Zone zone,
-        @Nullable Path file) {}
+        @Nullable Path file) {
+    /** Returns whether only the nodes have its file. The zone then lacks those records, and has a placeholder SOA. */
+    public boolean isFileElsewhere() {
+        return file != null && soa.primary().isRoot();
+    }
+}

@@ -90,8 +90,13 @@ public final class FileCollector implements CarriedFiles {
             }
         }
         return name != null && stored.contains(name) && !use.isNodeLocal()
-                ? new Lookup.CarriedAt(ON_THE_NODES.resolve(CarriedFile.hash(name.getBytes(StandardCharsets.UTF_8))))
+                ? new Lookup.CarriedAt(onTheNodes(name))
                 : Lookup.LOCAL;
+    }
+
+    /** Returns the path that stands for a file that the store already carries. */
+    static Path onTheNodes(String name) {
+        return ON_THE_NODES.resolve(CarriedFile.hash(name.getBytes(StandardCharsets.UTF_8)));
     }
 
     @Override

@@ -20,6 +20,8 @@ import io.headgate.fleet.store.UnparsableRecordException;
 import io.headgate.rollout.analysis.AnalysisScope;
 import io.headgate.rollout.control.RolloutActions;
 import io.headgate.rollout.control.RolloutController;
+import io.headgate.rollout.impact.ChangeInspector;
+import io.headgate.rollout.impact.ImpactReport;
 import io.headgate.rollout.state.Rollout;
 import io.headgate.rollout.state.RolloutRepository;
 import io.headgate.rollout.state.RolloutRequest;
@@ -42,6 +44,7 @@ public final class ChangeSubmitter {
     private final Store store;
     private final ConfigEditor editor;
     private final RolloutRepository rollouts;
+    private final ChangeInspector inspector;
     private final RandomGenerator random;
 
     /** @param random generates the ids of rollouts */
@@ -50,6 +53,7 @@ public final class ChangeSubmitter {
         this.editor = editor;
         this.random = random;
         rollouts = new RolloutRepository(store);
+        inspector = new ChangeInspector(store, editor);
     }
 
     /** Applies a change or starts its rollout. If the same change is already being rolled out, returns that rollout. */
@@ -87,7 +91,9 @@ public final class ChangeSubmitter {
             }
         }
         if (isPreview) {
-            return new Submission.Direct(editor.preview(request), notes);
+            ConfigProposal proposal = editor.propose(request);
+            notes.addAll(inspector.warnings(proposal));
+            return new Submission.Direct(unwritten(proposal), notes);
         }
         Outcome outcome = editor.apply(request, attribution);
         if (options.mode() == Mode.EMERGENCY
@@ -96,6 +102,8 @@ public final class ChangeSubmitter {
             notes.add("this change applies directly, without a rollout, because it is an emergency");
         }
         notes.addAll(endOverriddenRollout(request, options, attribution));
+        // The findings cannot stop a direct change, so it does not wait for them.
+        notes.addAll(inspector.warnings(outcome));
         return new Submission.Direct(outcome, notes);
     }
 
@@ -156,9 +164,13 @@ public final class ChangeSubmitter {
                 scope);
     }
 
+    private static Outcome unwritten(ConfigProposal proposal) {
+        return new Outcome(proposal.current(), proposal.current(), proposal.diffs(), proposal.warnings());
+    }
+
     private Submission stage(
             ConfigProposal proposal, @Nullable Configuration stable, RolloutRequest request, boolean isPreview) {
-        var outcome = new Outcome(proposal.current(), proposal.current(), proposal.diffs(), proposal.warnings());
+        Outcome outcome = unwritten(proposal);
         Rollout previous = rollouts.latest().orElse(null);
         if (previous != null && previous.running()) {
             if (previous.request().hash().equals(request.hash())) {
@@ -183,11 +195,17 @@ public final class ChangeSubmitter {
                                         + " signal with --ignore."));
                     });
         }
+        List<String> notes = new ArrayList<>(olderNodes());
+        if (stable != null) {
+            ImpactReport impact = inspector.beforeRollout(proposal, stable);
+            impact.check(request.scope().removals(), request.force());
+            notes.addAll(impact.warnings());
+        }
         Rollout rollout = Rollout.after(previous, HexFormat.of().toHexDigits(random.nextInt()), request);
         if (!isPreview) {
             rollouts.start(previous, rollout, proposal.candidate());
         }
-        return new Submission.Staged(outcome, olderNodes(), rollout);
+        return new Submission.Staged(outcome, notes, rollout);
     }
 
     private List<String> olderNodes() {

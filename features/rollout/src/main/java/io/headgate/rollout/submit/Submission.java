@@ -9,7 +9,7 @@ public sealed interface Submission {
     /** Returns the change and its warnings. Its revisions are equal unless it was committed. */
     ConfigEditor.Outcome outcome();
 
-    /** Returns what the operator should know about the way in which it is applied. */
+    /** Returns what the operator should know about its effect, and the way in which it is applied. */
     List<String> notes();
 
     /** The change was committed without a rollout, or would be. */

@@ -3,6 +3,7 @@ package io.headgate.dns.server;
 import io.headgate.dns.DnsCookieSecrets;
 import io.headgate.dns.DnsResponder;
 import io.headgate.dns.DnsSnapshot;
+import io.headgate.dns.RecentQueries;
 import io.headgate.dns.ResponderSettings;
 import io.headgate.dns.steering.SiteStates;
 import io.headgate.dns.wire.DnsName;
@@ -49,6 +50,7 @@ public final class DnsServer implements AutoCloseable {
 
     private final List<DnsUdpWorker> udpWorkers = new ArrayList<>();
     private final DnsTcpWorker tcpWorker;
+    private final RecentQueries recent = new RecentQueries(System.nanoTime());
     private final OctetString secret;
 
     /** Written under this object's lock, read by any thread. */
@@ -87,9 +89,9 @@ public final class DnsServer implements AutoCloseable {
         random.nextBytes(key);
         secret = OctetString.of(key);
         for (int i = 0; i < workers; i++) {
-            udpWorkers.add(new DnsUdpWorker(udpGroup.next(), this::snapshot, secret, random.nextLong()));
+            udpWorkers.add(new DnsUdpWorker(udpGroup.next(), this::snapshot, secret, recent, random.nextLong()));
         }
-        tcpWorker = new DnsTcpWorker(tcpGroup.next(), this::snapshot, secret, random.nextLong());
+        tcpWorker = new DnsTcpWorker(tcpGroup.next(), this::snapshot, secret, recent, random.nextLong());
         tcpWorker.start();
         sockets = new DnsSockets(udpWorkers, tcpWorker, sharesPorts());
     }
@@ -97,6 +99,11 @@ public final class DnsServer implements AutoCloseable {
     /** What is answered from. */
     public DnsSnapshot snapshot() {
         return snapshot;
+    }
+
+    /** Returns the times at which its names were last queried. */
+    public RecentQueries recentQueries() {
+        return recent;
     }
 
     /** Answers by other states of the sites, from the next batch of queries on. */
@@ -180,7 +187,7 @@ public final class DnsServer implements AutoCloseable {
         // Unchanged settings keep the accounts of the rate limit.
         if (!next.responder().equals(udpSettings)) {
             udpSettings = next.responder();
-            var responder = new DnsResponder(udpSettings, secret);
+            var responder = new DnsResponder(udpSettings, secret, recent);
             for (DnsUdpWorker worker : udpWorkers) {
                 run(worker.loop(), () -> worker.adopt(responder.fork()));
             }

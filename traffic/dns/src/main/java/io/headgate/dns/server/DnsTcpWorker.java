@@ -3,6 +3,7 @@ package io.headgate.dns.server;
 import io.headgate.dns.DnsResponder;
 import io.headgate.dns.DnsSnapshot;
 import io.headgate.dns.DnsTcpLimits;
+import io.headgate.dns.RecentQueries;
 import io.headgate.dns.ResponderSettings;
 import io.headgate.dns.steering.ClientAddress;
 import io.headgate.dns.wire.OctetString;
@@ -38,6 +39,7 @@ final class DnsTcpWorker {
     private final EventLoop loop;
     private final Supplier<DnsSnapshot> snapshot;
     private final OctetString secret;
+    private final RecentQueries recent;
     private final SplittableRandom random;
     private final ClientAddress client = new ClientAddress();
     private final byte[] query = new byte[DnsResponder.TCP_OCTETS];
@@ -50,12 +52,13 @@ final class DnsTcpWorker {
     private boolean draining;
     private @Nullable Runnable whenDrained;
 
-    DnsTcpWorker(EventLoop loop, Supplier<DnsSnapshot> snapshot, OctetString secret, long seed) {
+    DnsTcpWorker(EventLoop loop, Supplier<DnsSnapshot> snapshot, OctetString secret, RecentQueries recent, long seed) {
+        this.recent = recent;
         this.loop = loop;
         this.snapshot = snapshot;
         this.secret = secret;
         random = new SplittableRandom(seed);
-        responder = new DnsResponder(settings, secret);
+        responder = new DnsResponder(settings, secret, recent);
     }
 
     /** Begins to look for connections that take too long. */
@@ -95,7 +98,7 @@ final class DnsTcpWorker {
     void adopt(ResponderSettings next, DnsTcpLimits nextLimits) {
         limits = nextLimits;
         if (!next.equals(settings)) {
-            responder = new DnsResponder(next, secret);
+            responder = new DnsResponder(next, secret, recent);
             settings = next;
         }
     }

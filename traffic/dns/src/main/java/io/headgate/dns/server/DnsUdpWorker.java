@@ -2,6 +2,7 @@ package io.headgate.dns.server;
 
 import io.headgate.dns.DnsResponder;
 import io.headgate.dns.DnsSnapshot;
+import io.headgate.dns.RecentQueries;
 import io.headgate.dns.ResponderSettings;
 import io.headgate.dns.steering.ClientAddress;
 import io.headgate.dns.wire.OctetString;
@@ -53,11 +54,12 @@ final class DnsUdpWorker {
     /** Sockets that queries are read from, in batches. */
     private int sockets;
 
-    DnsUdpWorker(IoEventLoop loop, Supplier<DnsSnapshot> snapshot, OctetString secret, long seed) {
+    DnsUdpWorker(
+            IoEventLoop loop, Supplier<DnsSnapshot> snapshot, OctetString secret, RecentQueries recent, long seed) {
         this.loop = loop;
         this.snapshot = snapshot;
         random = new SplittableRandom(seed);
-        responder = new DnsResponder(ResponderSettings.PLAIN, secret);
+        responder = new DnsResponder(ResponderSettings.PLAIN, secret, recent);
     }
 
     IoEventLoop loop() {

@@ -10,6 +10,7 @@ import io.headgate.dns.wire.ResourceRecord;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
 
 /**
@@ -173,6 +174,47 @@ public final class Zone {
             readTarget(firstTemplate(node), lookup);
         }
         return Optional.empty();
+    }
+
+    /** The answers that a name has, in ascending order of their use to a client. */
+    public enum Presence {
+        ABSENT,
+        /** Records other than addresses, such as MX or TXT. */
+        RECORDS,
+        /** Addresses, or an alias or delegation that may lead to some. */
+        ADDRESSES
+    }
+
+    /** Returns the answers for a name within this zone, including those of a wildcard. Not for the hot path. */
+    public Presence presence(DnsName name) {
+        var lookup = new LookupName();
+        lookup.read(name.toWire(), 0, name.length());
+        int node = find(lookup);
+        return node == NONE ? Presence.ABSENT : presence(node);
+    }
+
+    private Presence presence(int node) {
+        if ((flags(node) & (HOST | ALIAS | CUT | DNAME)) != 0
+                || template(node, DnsRecordType.A.code()) != NONE
+                || template(node, DnsRecordType.AAAA.code()) != NONE) {
+            return Presence.ADDRESSES;
+        }
+        return firstTemplate(node) == NONE ? Presence.ABSENT : Presence.RECORDS;
+    }
+
+    /** Visits each name that has answers of its own. Not for the hot path. */
+    public void forEachName(BiConsumer<DnsName, Presence> visitor) {
+        forEachNode(node -> {
+            Presence presence = (flags(node) & OCCLUDED) == 0 ? presence(node) : Presence.ABSENT;
+            if (presence != Presence.ABSENT) {
+                visitor.accept(DnsName.ofWire(arena, node + 1, node + 1 + nameOctets(node)), presence);
+            }
+        });
+    }
+
+    /** Returns whether the first label of a node's name is an asterisk. */
+    public boolean isWildcard(int node) {
+        return arena[node + 1] == 1 && arena[node + 2] == '*';
     }
 
     /** Octets of memory that the compiled zone takes, without its hosts. */

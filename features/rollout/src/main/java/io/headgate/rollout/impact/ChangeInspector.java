@@ -1,0 +1,120 @@
+package io.headgate.rollout.impact;
+
+import io.headgate.base.Attempt;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.EndpointAddress;
+import io.headgate.configuration.objects.ConfigDiff;
+import io.headgate.configuration.objects.ConfigObjectId;
+import io.headgate.fleet.carry.CarriedFileNames;
+import io.headgate.fleet.carry.StoredZoneFile;
+import io.headgate.fleet.config.ConfigEditor;
+import io.headgate.fleet.config.ConfigProposal;
+import io.headgate.fleet.config.ConfigRepository;
+import io.headgate.fleet.config.ConfigRevision;
+import io.headgate.store.Store;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Finds the effect of a change of the shared configuration on the fleet. Confined to one thread; blocks. */
+public final class ChangeInspector {
+    private static final Duration WARNING_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Longer, because a silent node makes the traffic unknown, for which a rollout is rejected. */
+    private static final Duration ROLLOUT_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final String POOLS = "pools";
+    private static final Set<String> SERVING_KINDS = Set.of("listeners", "hosts", POOLS, "dns", CarriedFileNames.KIND);
+
+    private final Store store;
+    private final ConfigEditor editor;
+    private final ConfigRepository repository;
+
+    public ChangeInspector(Store store, ConfigEditor editor) {
+        this.store = store;
+        this.editor = editor;
+        repository = new ConfigRepository(store);
+    }
+
+    /** Returns the effect of a change that is about to be rolled out. */
+    public ImpactReport beforeRollout(ConfigProposal proposal, Configuration stable) {
+        return FleetSurvey.run(store, impact(proposal, stable), ROLLOUT_TIMEOUT);
+    }
+
+    /** Returns the warnings for a change that has not been written. A failure becomes a warning too. */
+    public List<String> warnings(ConfigProposal proposal) {
+        return warnings(
+                proposal.current(),
+                proposal.diffs(),
+                () -> editor.configuration(proposal.current()).map(stable -> impact(proposal, stable)));
+    }
+
+    /** Like {@link #warnings(ConfigProposal)}, for a committed change. Nodes remember the traffic that it removed. */
+    public List<String> warnings(ConfigEditor.Outcome committed) {
+        return warnings(
+                committed.before(),
+                committed.diffs(),
+                () -> side(committed.before())
+                        .flatMap(stable -> side(committed.after()).map(next -> new ChangeImpact(stable, next))));
+    }
+
+    private List<String> warnings(
+            ConfigRevision base, List<ConfigDiff> diffs, Supplier<Optional<ChangeImpact>> impact) {
+        if (base.number() == 0
+                || diffs.stream()
+                        .noneMatch(diff -> SERVING_KINDS.contains(
+                                ConfigObjectId.parse(diff.object()).kind()))) {
+            return List.of();
+        }
+        return switch (Attempt.at(() -> impact.get()
+                .map(found -> FleetSurvey.run(store, found, WARNING_TIMEOUT).warnings())
+                .orElse(List.of()))) {
+            case Attempt.Made<List<String>>(var warnings) -> warnings;
+            case Attempt.Failed<List<String>>(var why) -> List.of("could not check the effect of the change: " + why);
+        };
+    }
+
+    private ChangeImpact impact(ConfigProposal proposal, Configuration stable) {
+        return new ChangeImpact(
+                side(stable, proposal.current(), Map.of()),
+                side(proposal.next(), proposal.current(), proposal.candidate().written()));
+    }
+
+    private Optional<ComparedConfig> side(ConfigRevision revision) {
+        return editor.configuration(revision).map(configuration -> side(configuration, revision, Map.of()));
+    }
+
+    /** @param written the texts of the objects that replace those of the revision, by id */
+    private ComparedConfig side(Configuration configuration, ConfigRevision revision, Map<String, String> written) {
+        Map<String, Map<String, String>> fetched = new HashMap<>();
+        Function<String, Map<String, String>> texts =
+                kind -> fetched.computeIfAbsent(kind, _ -> texts(kind, revision, written));
+        return new ComparedConfig(
+                configuration,
+                path -> StoredZoneFile.find(path, texts.apply(CarriedFileNames.KIND)),
+                // A relative path starts at each node's own directory.
+                socket -> texts.apply(POOLS).values().stream()
+                        .anyMatch(text -> text.contains('"' + EndpointAddress.UNIX + socket + '"')));
+    }
+
+    /** Returns the texts of the objects of one kind, by name. */
+    private Map<String, String> texts(String kind, ConfigRevision revision, Map<String, String> written) {
+        Map<String, String> texts = new HashMap<>();
+        List<ConfigObjectId> ids = ConfigObjectId.ofKind(kind, revision.objects()).keySet().stream()
+                .map(ConfigObjectId::parse)
+                .toList();
+        repository.texts(revision, ids).forEach((id, text) -> texts.put(id.name(), text));
+        written.forEach((name, text) -> {
+            ConfigObjectId id = ConfigObjectId.parse(name);
+            if (id.kind().equals(kind)) {
+                texts.put(id.name(), text);
+            }
+        });
+        return texts;
+    }
+}
