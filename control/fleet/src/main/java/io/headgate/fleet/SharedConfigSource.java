@@ -67,13 +67,11 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
     private final ConfigFollower follower;
     private final LocalCopyWriter copyWriter;
     private final CandidateSlot candidates;
+    private final CopySelector copies;
     private final NodeKeyring secrets = new NodeKeyring(this::onSecretsChanged);
 
     /** The numbers of the secrets in use; null until the first is loaded. Guarded by this. */
     private FleetSecrets.@Nullable Known knownSecrets;
-
-    /** The active configuration; null before the first. Written by the command's thread, read by any. */
-    private volatile @Nullable LocalConfigCopy activeCopy;
 
     /** The reports from the last poll. Written by the follower's thread, read by any. */
     private volatile List<NodeReport> nodes = List.of();
@@ -83,20 +81,11 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
     /** Whether the previous process of a handover still represents the node. Confined to the command's thread. */
     private boolean isStandby;
 
-    // Confined to the command's thread.
+    /** The copy that was read last, with its candidate. Confined to the command's thread, as is the next field. */
     private @Nullable LocalConfigCopy read;
 
     /** The content of {@link #read}; null if that is invalid. */
     private @Nullable Configuration parsed;
-
-    /** Whether the node has rejected the revision that it read last without a candidate. */
-    private boolean isRevisionRejected;
-
-    /** Whether the last accepted revision has been tried since a candidate was last activated. */
-    private boolean hasFallenBack;
-
-    /** The copy to serve if the newest one is rejected, until it has been read or another is active. */
-    private @Nullable LocalConfigCopy saved;
 
     /**
      * Starts following the store.
@@ -131,12 +120,12 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
         this.isStandby = isStandby;
         candidates = new CandidateSlot(onChange);
         LocalConfigCopy kept = LocalConfigCopy.load(data).orElse(null);
+        copies = new CopySelector(candidates, kept, onChange);
         copyWriter = new LocalCopyWriter(data, kept, SAVE_DELAY, tasks, events);
         if (kept != null) {
             secrets.update(kept.secrets());
             traffic.restored(kept);
         }
-        saved = kept;
         follower = new ConfigFollower(
                 node,
                 controllers,
@@ -221,7 +210,7 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
         if (haveChanged) {
             events.publish(NodeEvent.Kind.SECRET, now.summary(), now.fields());
         }
-        LocalConfigCopy served = activeCopy;
+        LocalConfigCopy served = copies.accepted();
         if (served != null) {
             copyWriter.save(served.with(now));
         }
@@ -355,13 +344,7 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
     /** Returns whether there is a configuration that has not been read yet. */
     public boolean hasNext() {
         LocalConfigCopy copy = follower.newest();
-        return copy != null
-                && (saved != null || !copy.equals(read) || !Objects.equals(wanted(copy), candidates.loading()));
-    }
-
-    /** A node without an accepted revision would have nothing to revert to. */
-    private CandidateSlot.@Nullable Offer wanted(LocalConfigCopy copy) {
-        return activeCopy == null ? null : candidates.wanted(copy);
+        return copy != null && copies.hasNext(copy);
     }
 
     /** Waits until {@link #hasNext} is true, and returns false if the timeout expires first. */
@@ -388,22 +371,12 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
         if (copy == null) {
             throw new IllegalStateException("nothing to read (expected: awaitNext before)");
         }
-        CandidateSlot.Offer candidate = wanted(copy);
-        LocalConfigCopy fallback = saved;
-        if (fallback != null && fallback.revision().equals(copy.revision())) {
-            saved = null;
-        } else if (fallback != null && read != null) {
-            // This node has rejected the newest revision, and serves nothing or a withdrawn candidate.
-            copy = fallback.with(copy.drains());
-            candidate = null;
-            saved = null;
-            onChange.run();
+        LocalConfigCopy next = copies.next(copy);
+        read = next;
+        if (copies.accepted() == null) {
+            traffic.starting(next);
         }
-        read = copy;
-        if (activeCopy == null) {
-            traffic.starting(copy);
-        }
-        ConfigResult result = reader.read(candidates.load(copy, candidate), opening, accepted);
+        ConfigResult result = reader.read(next, opening, accepted);
         parsed = result instanceof ConfigResult.Valid(var configuration, var _) ? configuration : null;
         return result;
     }
@@ -432,46 +405,21 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
         if (!isStandby) {
             deleteUnusedFiles();
         }
-        CandidateSlot.Offer candidate = candidates.loading();
-        candidates.ended(problems);
+        LocalConfigCopy before = copies.accepted();
+        copies.ended(problems);
         if (problems.isEmpty()) {
-            activated(copy, candidate);
-        } else if (candidate == null) {
-            rejected(copy, problems);
+            Configuration configuration = Objects.requireNonNull(parsed);
+            traffic.activated(copy, configuration);
+            follower.report(follower.report()
+                    .serving(copy.revision(), Instant.now())
+                    .with(NodeReport.ZoneSerial.of(configuration)));
+        } else if (candidates.loading() == null) {
+            traffic.rejected(copy);
+            follower.report(follower.report().rejecting(copy.revision(), problems));
         }
-    }
-
-    private void activated(LocalConfigCopy copy, CandidateSlot.@Nullable Offer candidate) {
-        Configuration configuration = Objects.requireNonNull(parsed);
-        LocalConfigCopy active = activeCopy;
-        saved = null;
-        traffic.activated(candidate == null ? copy : copy.with(candidate.id(), candidate.candidate()), configuration);
-        follower.report(follower.report()
-                .serving(copy.revision(), Instant.now())
-                .with(NodeReport.ZoneSerial.of(configuration)));
-        if (candidate == null) {
-            isRevisionRejected = false;
-        } else {
-            hasFallenBack = false;
-        }
-        // A revision that works only with the candidate must not replace the last one that works alone.
-        save(isRevisionRejected && active != null ? active.with(copy.drains()) : copy);
-    }
-
-    private void rejected(LocalConfigCopy copy, List<String> problems) {
-        LocalConfigCopy active = activeCopy;
-        isRevisionRejected = true;
-        traffic.rejected(copy);
-        follower.report(follower.report().rejecting(copy.revision(), problems));
-        if (active == null) {
-            return;
-        }
-        save(active.with(copy.drains()));
-        if (candidates.active() != null && !hasFallenBack) {
-            // Keeping the active configuration would keep a candidate that has been withdrawn.
-            hasFallenBack = true;
-            saved = active;
-            onChange.run();
+        LocalConfigCopy accepted = copies.accepted();
+        if (accepted != null) {
+            save(before, accepted);
         }
     }
 
@@ -484,9 +432,7 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
     }
 
     /** A change of sites is saved at once, because a restart without the store must not undo a drain. */
-    private void save(LocalConfigCopy copy) {
-        LocalConfigCopy before = activeCopy;
-        activeCopy = copy;
+    private void save(@Nullable LocalConfigCopy before, LocalConfigCopy copy) {
         if (copy.drains()
                 .sites()
                 .equals(before == null ? Map.of() : before.drains().sites())) {
