@@ -31,7 +31,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -95,13 +95,14 @@ public final class ChangeSubmitter {
             notes.addAll(inspector.warnings(proposal));
             return new Submission.Direct(unwritten(proposal), notes);
         }
+        boolean isEmergency = options.mode() == Mode.EMERGENCY;
+        // In the other order, a promotion in between would undo an emergency that applies the stable objects.
+        Optional<Rollout> aborted = isEmergency ? abortOverriddenRollout(request, attribution) : Optional.empty();
         Outcome outcome = editor.apply(request, attribution);
-        if (options.mode() == Mode.EMERGENCY
-                && hasPolicy(newest)
-                && !outcome.diffs().isEmpty()) {
+        if (isEmergency && hasPolicy(newest) && !outcome.diffs().isEmpty()) {
             notes.add("this change applies directly, without a rollout, because it is an emergency");
         }
-        notes.addAll(endOverriddenRollout(request, options, attribution));
+        notes.addAll(isEmergency ? aborted.map(Rollout::words).stream().toList() : notesOnOverriddenRollout(request));
         // The findings cannot stop a direct change, so it does not wait for them.
         notes.addAll(inspector.warnings(outcome));
         return new Submission.Direct(outcome, notes);
@@ -223,26 +224,30 @@ public final class ChangeSubmitter {
      * Aborts a rollout that changes an object of an emergency, even if that object equals the stable one: the operator
      * expects all nodes to serve it. After other direct changes the controller decides.
      */
-    private List<String> endOverriddenRollout(EditRequest request, StagingOptions options, Attribution attribution) {
-        Predicate<Rollout> isOverridden = rollout -> request.isWhole()
+    private Optional<Rollout> abortOverriddenRollout(EditRequest request, Attribution attribution) {
+        return new RolloutActions(store)
+                .abortIf(
+                        rollout -> {
+                            var _ = editor.preview(request); // A rejected emergency must not end the rollout.
+                            return overrides(request, rollout);
+                        },
+                        attribution.author() + " applied its objects in an emergency",
+                        Instant.parse(attribution.time()));
+    }
+
+    private boolean overrides(EditRequest request, Rollout rollout) {
+        return request.isWhole()
                 || rollouts.candidate(rollout).stream()
                         .flatMap(candidate -> candidate.objects().stream())
                         .anyMatch(id -> request.objects().containsKey(id)
                                 || request.removed().contains(id));
-        if (options.mode() == Mode.EMERGENCY) {
-            return new RolloutActions(store)
-                            .abortIf(
-                                    isOverridden,
-                                    attribution.author() + " applied its objects in an emergency",
-                                    Instant.parse(attribution.time()))
-                            .map(Rollout::words)
-                            .stream()
-                            .toList();
-        }
+    }
+
+    private List<String> notesOnOverriddenRollout(EditRequest request) {
         try {
             return rollouts
                     .latest()
-                    .filter(rollout -> rollout.running() && isOverridden.test(rollout))
+                    .filter(rollout -> rollout.running() && overrides(request, rollout))
                     .map(rollout -> "rollout " + rollout.number() + " is changing "
                             + rollout.request().objects() + ". To end it, run headgate rollout abort.")
                     .stream()
