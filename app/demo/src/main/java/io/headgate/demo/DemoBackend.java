@@ -3,6 +3,8 @@ package io.headgate.demo;
 import io.headgate.demo.LoopbackHttpServer.Request;
 import io.headgate.demo.LoopbackHttpServer.Response;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,17 @@ final class DemoBackend implements DemoPart {
         this.name = name;
         this.site = site;
         this.port = port;
+    }
+
+    /** Returns two backends for each site, which do not run yet. */
+    static List<DemoBackend> twoPerSite(DemoPorts ports) throws IOException {
+        List<DemoBackend> backends = new ArrayList<>();
+        for (String site : List.of("east", "west")) {
+            for (int i = 1; i <= 2; i++) {
+                backends.add(new DemoBackend(site + "-" + i, site, ports.next()));
+            }
+        }
+        return backends;
     }
 
     @Override

@@ -7,9 +7,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -81,6 +83,35 @@ record DemoCluster(Site east, Site west, Member witness, String token) {
             case DemoSites.WEST -> Optional.of(west);
             default -> Optional.empty();
         };
+    }
+
+    /**
+     * Returns a resolver for the clients of each site, once DNS sends them to their own site.
+     *
+     * @param moves receives a line whenever a resolver's response changes
+     */
+    List<StubResolver> awaitResolvers(DemoSession session, Consumer<String> moves)
+            throws IOException, InterruptedException {
+        List<InetSocketAddress> servers = List.of(east.socket(east.dns()), west.socket(west.dns()));
+        List<StubResolver> resolvers = new ArrayList<>();
+        for (StubResolver.Network network : StubResolver.Network.values()) {
+            var resolver = new StubResolver(
+                    network,
+                    network == StubResolver.Network.EAST ? servers : servers.reversed(),
+                    DemoSites.NAME,
+                    to -> moves.accept("DNS now sends clients of " + network.site() + " to " + siteName(to) + " ("
+                            + AddressText.of(to) + ")"));
+            session.await("DNS sends clients of " + network.site() + " to their own site", () -> {
+                String site = siteName(resolver.address());
+                return site.equals(network.site()) ? "" : "it sends them to " + site;
+            });
+            resolvers.add(resolver);
+        }
+        return resolvers;
+    }
+
+    private String siteName(InetAddress address) {
+        return siteOf(address).map(Site::name).orElse("no site");
     }
 
     /** Returns the store's endpoints that remain available while east is down. */

@@ -1,6 +1,5 @@
 package io.headgate.demo;
 
-import io.headgate.base.AddressText;
 import io.headgate.cli.DurationConverter;
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.IntRange;
@@ -10,8 +9,6 @@ import io.headgate.proxy.io.IoTransport;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,7 +34,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "demo",
         description = "Run two sites and a witness on this machine under load, and watch a site fail and recover.",
-        subcommands = {DemoDeliveryCommand.class, DemoDrillCommand.class},
+        subcommands = {DemoDeliveryCommand.class, DemoDrillCommand.class, DemoRolloutCommand.class},
         mixinStandardHelpOptions = true)
 public final class DemoCommand implements Callable<Integer> {
     private static final IntRange PORTS = new IntRange(0, 65_535);
@@ -114,7 +111,10 @@ public final class DemoCommand implements Callable<Integer> {
             if (!cluster.east().hasLayer4()) {
                 session.say("The nodes run on NIO, so the demo omits its TCP listener, which needs Linux's epoll.");
             }
-            startBackends(ports);
+            backends.addAll(DemoBackend.twoPerSite(ports));
+            for (DemoBackend backend : backends) {
+                backend.start();
+            }
             try (var started = new DemoNodes(session, cluster)) {
                 nodes.addAll(started.all());
                 started.begin(DemoConfiguration.front(cluster.east(), backends)).forEach(session::say);
@@ -126,25 +126,13 @@ public final class DemoCommand implements Callable<Integer> {
         }
     }
 
-    private void startBackends(DemoPorts ports) throws IOException {
-        for (String site : List.of("east", "west")) {
-            for (int i = 1; i <= 2; i++) {
-                var backend = new DemoBackend(site + "-" + i, site, ports.next());
-                backends.add(backend);
-                backend.start();
-            }
-        }
-    }
-
     private void play(DemoSession session, DemoCluster cluster, DemoNodes started)
             throws IOException, InterruptedException {
         boolean terminal = isTerminal();
         PrintWriter out = spec.commandLine().getOut();
         DemoScreen screen = terminal ? new DemoScreen.Live(out) : new DemoScreen.Lines(out);
         Path change = Files.writeString(session.directory().resolve("hello.yaml"), DemoConfiguration.CHANGE);
-        List<StubResolver> resolvers = List.of(
-                resolver(session, cluster, StubResolver.Network.EAST),
-                resolver(session, cluster, StubResolver.Network.WEST));
+        List<StubResolver> resolvers = cluster.awaitResolvers(session, this::say);
         try (var control = LoopbackHttpServer.start("demo-control", /* port= */ 0, this::control);
                 var _ = terminal ? TerminalKeys.listen(this::key) : null;
                 var load = new DemoLoad(resolvers, cluster, rate)) {
@@ -171,8 +159,8 @@ public final class DemoCommand implements Callable<Integer> {
             }
             session.say(DemoText.next(
                     keep
-                            ? List.of(DemoText.DELIVERY, DemoText.DRILL)
-                            : List.of(DemoText.CONSOLE, DemoText.DELIVERY, DemoText.DRILL),
+                            ? List.of(DemoText.ROLLOUT, DemoText.DELIVERY, DemoText.DRILL)
+                            : List.of(DemoText.CONSOLE, DemoText.ROLLOUT, DemoText.DELIVERY, DemoText.DRILL),
                     "start/first-proxy.md"));
         }
     }
@@ -185,28 +173,6 @@ public final class DemoCommand implements Callable<Integer> {
                 orders.add(new DemoRequest.Fail(failure));
             }
         });
-    }
-
-    /** Returns the resolver of a network, once DNS has sent it to its own site. */
-    private StubResolver resolver(DemoSession session, DemoCluster cluster, StubResolver.Network network)
-            throws IOException, InterruptedException {
-        InetSocketAddress east = cluster.east().socket(cluster.east().dns());
-        InetSocketAddress west = cluster.west().socket(cluster.west().dns());
-        var resolver = new StubResolver(
-                network,
-                network == StubResolver.Network.EAST ? List.of(east, west) : List.of(west, east),
-                DemoSites.NAME,
-                to -> say("DNS now sends clients of " + network.site() + " to " + siteName(cluster, to) + " ("
-                        + AddressText.of(to) + ")"));
-        session.await("DNS sends clients of " + network.site() + " to their own site", () -> {
-            String site = siteName(cluster, resolver.address());
-            return site.equals(network.site()) ? "" : "it sends them to " + site;
-        });
-        return resolver;
-    }
-
-    private static String siteName(DemoCluster cluster, InetAddress address) {
-        return cluster.siteOf(address).map(DemoCluster.Site::name).orElse("no site");
     }
 
     // Orders from elsewhere.

@@ -10,6 +10,7 @@ import io.headgate.telemetry.RowCells;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -118,22 +119,32 @@ final class DemoNodes implements AutoCloseable {
      * @throws DemoFailure if the command fails
      */
     private List<String> commit(String heading, CommandLine command, List<String> operands) {
-        List<String> arguments = new ArrayList<>(List.of(command.getCommandName()));
-        arguments.addAll(operands);
-        String expected = "the store accepts headgate " + String.join(" ", arguments);
-        String timeout = DurationBounds.format(DemoSession.TIMEOUT);
-        arguments.addAll(List.of("--endpoints", endpoints, "--wait", "0s", "--timeout", timeout));
+        List<String> arguments = new ArrayList<>(operands);
+        arguments.addAll(List.of("--wait", "0s"));
         var out = new StringWriter();
-        int exitCode = CommandSpecs.programWith(command.getCommandName(), command)
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(out))
-                .execute(arguments.toArray(String[]::new));
-        if (exitCode != 0) {
-            throw new DemoFailure(expected, out.toString().strip());
+        if (execute(command, arguments, out) != 0) {
+            throw new DemoFailure(
+                    "the store accepts headgate " + command.getCommandName() + " " + String.join(" ", operands),
+                    out.toString().strip());
         }
         List<String> transcript = new ArrayList<>(List.of(heading));
         out.toString().lines().map("  "::concat).forEach(transcript::add);
         return transcript;
+    }
+
+    /** Runs {@code headgate apply} to the end of its rollout, and returns its exit code. Thread-safe. */
+    int rollOut(Path file, Writer out) {
+        return execute(new CommandLine(new ApplyCommand()), List.of(file.toString()), out);
+    }
+
+    private int execute(CommandLine command, List<String> operands, Writer out) {
+        List<String> arguments = new ArrayList<>(List.of(command.getCommandName()));
+        arguments.addAll(operands);
+        arguments.addAll(List.of("--endpoints", endpoints, "--timeout", DurationBounds.format(DemoSession.TIMEOUT)));
+        return CommandSpecs.programWith(command.getCommandName(), command)
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(out))
+                .execute(arguments.toArray(String[]::new));
     }
 
     /** Stops polling. The session stops the nodes. */
