@@ -49,6 +49,26 @@ public final class TimedLoad implements AutoCloseable {
         return new RoundMeasurement(row, subject, round, result, cpu, KernelCounters.residentBytes(pids), problems);
     }
 
+    /** Returns this load as one subject's part of a round. */
+    public TimeSlices.Taker asTaker(String row, String subject, int round) {
+        return new TimeSlices.Taker() {
+            @Override
+            public void takeTurn(long nanos) throws IOException, InterruptedException {
+                TimedLoad.this.takeTurn(nanos);
+            }
+
+            @Override
+            public RoundMeasurement measurement() throws IOException {
+                return TimedLoad.this.measurement(row, subject, round);
+            }
+
+            @Override
+            public void close() throws IOException {
+                TimedLoad.this.close();
+            }
+        };
+    }
+
     @Override
     public void close() throws IOException {
         load.close();

@@ -37,30 +37,10 @@ record RequestCost(String row, RunningGateway gateway, CpuClock clock) implement
         gateway.server().awaitRest(clock);
     }
 
-    private Turns open(int round) throws IOException {
+    private TimeSlices.Taker open(int round) throws IOException {
         // The route in the middle, so that no subject gains from the order in which it tries routes.
         var clients = RequestLoad.eager(gateway.url(new BenchRoute(gateway.routes() / 2)), CONNECTIONS);
-        return new Turns(
-                new TimedLoad(clients, gateway.server().pids(), clock),
-                row,
-                contender().name(),
-                round);
-    }
-
-    private record Turns(TimedLoad load, String row, String subject, int round) implements TimeSlices.Taker {
-        @Override
-        public void takeTurn(long nanos) throws IOException, InterruptedException {
-            load.takeTurn(nanos);
-        }
-
-        @Override
-        public RoundMeasurement measurement() throws IOException {
-            return load.measurement(row, subject, round);
-        }
-
-        @Override
-        public void close() throws IOException {
-            load.close();
-        }
+        return new TimedLoad(clients, gateway.server().pids(), clock)
+                .asTaker(row, contender().name(), round);
     }
 }
