@@ -27,6 +27,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
@@ -45,6 +46,14 @@ final class ReferenceClients {
     private final PrintWriter file;
 
     ReferenceClients(Path root, Path logFile) throws IOException, GeneralSecurityException {
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, trusting(root), null);
+        tls = context.getSocketFactory();
+        file = new PrintWriter(Files.newBufferedWriter(logFile), /* autoFlush= */ true);
+    }
+
+    /** Returns trust managers that accept only the CA in a PEM file. */
+    static TrustManager[] trusting(Path root) throws IOException, GeneralSecurityException {
         KeyStore trusted = KeyStore.getInstance("PKCS12");
         trusted.load(null, null);
         try (InputStream pem = Files.newInputStream(root)) {
@@ -53,10 +62,16 @@ final class ReferenceClients {
         }
         var trust = TrustManagerFactory.getInstance("PKIX");
         trust.init(trusted);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
-        tls = context.getSocketFactory();
-        file = new PrintWriter(Files.newBufferedWriter(logFile), /* autoFlush= */ true);
+        return trust.getTrustManagers();
+    }
+
+    /** Layers TLS over a connection, with verification of the host name. */
+    static SSLSocket verifying(SSLSocketFactory tls, Socket socket, String host) throws IOException {
+        var secure = (SSLSocket) tls.createSocket(socket, host, 443, /* autoClose= */ true);
+        SSLParameters parameters = secure.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        secure.setSSLParameters(parameters);
+        return secure;
     }
 
     long nowMillis() {
@@ -128,10 +143,7 @@ final class ReferenceClients {
             socket.connect(new InetSocketAddress(address, 443), CONNECT_TIMEOUT_MILLIS);
             socket.setSoTimeout(READ_TIMEOUT_MILLIS);
             socket.setTcpNoDelay(true);
-            var secure = (SSLSocket) tls.createSocket(socket, host, 443, /* autoClose= */ true);
-            SSLParameters parameters = secure.getSSLParameters();
-            parameters.setEndpointIdentificationAlgorithm("HTTPS");
-            secure.setSSLParameters(parameters);
+            SSLSocket secure = verifying(tls, socket, host);
             secure.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
             var lines = new BufferedReader(new InputStreamReader(secure.getInputStream(), StandardCharsets.UTF_8));
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {

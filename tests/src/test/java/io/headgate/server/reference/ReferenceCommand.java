@@ -15,6 +15,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -69,6 +70,14 @@ public final class ReferenceCommand implements Callable<Integer> {
     @Option(names = "--faults", paramLabel = "FAULT", split = ",", description = "Inject these faults instead.")
     private List<String> given = new ArrayList<>();
 
+    @Option(
+            names = "--rollouts",
+            paramLabel = "CHANGE",
+            arity = "0..*",
+            split = ",",
+            description = "Instead of faults, roll out these harmful or harmless changes under load (default: all).")
+    private @Nullable List<String> rollouts;
+
     @Option(names = "--without-agents", description = "Run PostgreSQL without fencing agents.")
     private boolean withoutAgents;
 
@@ -96,23 +105,33 @@ public final class ReferenceCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        List<SiteFault> faults;
+        List<String> names;
         try {
-            faults = keep || !given.isEmpty()
-                    ? SiteFaultSchedule.parse(given)
-                    : SiteFaultSchedule.generate(seed, minutes, !withoutAgents);
+            names = steps().stream().map(Object::toString).toList();
             checkRequirements();
         } catch (IllegalArgumentException | IllegalStateException e) {
             System.err.println(e.getMessage());
             return CommandLine.ExitCode.USAGE;
         }
-        List<String> names = faults.stream().map(SiteFault::toString).toList();
-        if (given.isEmpty() && !keep) {
+        if (given.isEmpty() && !keep && rollouts == null) {
             System.out.println("seed " + seed + ": --faults " + String.join(",", names));
         }
         Path logs = Files.createTempDirectory(Files.createDirectories(ROOT.resolve("tests/target/reference")), "");
         System.out.println("logs: " + logs);
         return run(logs, names);
+    }
+
+    /** Returns the faults or the changes of this run. */
+    private List<?> steps() {
+        if (rollouts == null) {
+            return keep || !given.isEmpty()
+                    ? SiteFaultSchedule.parse(given)
+                    : SiteFaultSchedule.generate(seed, minutes, !withoutAgents);
+        }
+        if (!given.isEmpty()) {
+            throw new IllegalArgumentException("--faults and --rollouts cannot be combined");
+        }
+        return WebsiteChange.parse(rollouts);
     }
 
     private static void checkRequirements() {
@@ -129,7 +148,7 @@ public final class ReferenceCommand implements Callable<Integer> {
         }
     }
 
-    private int run(Path logs, List<String> faults) throws IOException, InterruptedException {
+    private int run(Path logs, List<String> steps) throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory("headgate-reference");
         populate(directory);
         var command = new ArrayList<>(List.of("setpriv", "--pdeathsig", "KILL"));
@@ -137,9 +156,10 @@ public final class ReferenceCommand implements Callable<Integer> {
         command.addAll(environment(directory));
         command.addAll(List.of(directory + "/bin/init", directory.toString()));
         command.addAll(List.of(System.getProperty("java.home") + "/bin/java", "@" + directory + "/java-options"));
-        command.addAll(List.of("-Dagents=" + !withoutAgents, "-Dkeep=" + keep, ReferenceRun.class.getName()));
+        command.addAll(List.of("-Dagents=" + !withoutAgents, "-Dkeep=" + keep, "-Drollouts=" + (rollouts != null)));
+        command.add(ReferenceRun.class.getName());
         command.add(logs.toString());
-        command.addAll(faults);
+        command.addAll(steps);
         Process namespaces =
                 new ProcessBuilder(command).redirectErrorStream(true).start();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> remove(namespaces, directory, logs)));

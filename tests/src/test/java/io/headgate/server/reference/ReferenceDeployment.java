@@ -243,6 +243,16 @@ final class ReferenceDeployment {
         return exitCode(command, begin("office", command)) == 0;
     }
 
+    /** The exit code of a command, and what it printed. */
+    record Result(int exitCode, String output) {}
+
+    /** Runs a shell command at the office, which may fail. */
+    Result attempt(String command) throws IOException, InterruptedException {
+        int start = Files.readString(log("commands")).length();
+        int exitCode = exitCode(command, begin("office", command));
+        return new Result(exitCode, Files.readString(log("commands")).substring(start));
+    }
+
     Process begin(String machine, String command) throws IOException {
         return spawn("commands", machine, "echo \"$(date +%T) $0\"; " + command, machine + "$ " + command);
     }

@@ -11,19 +11,30 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import picocli.CommandLine;
 
-/** Runs {@code tests/reference} with ten minutes of faults. */
+/** Runs {@code tests/reference} with ten minutes of faults, and with all of its rollouts. */
 @Tag("system-fleet")
 @Tag("exhaustive")
 class ReferenceDeploymentTest {
     @Test
     @Timeout(value = 45, unit = TimeUnit.MINUTES)
     void clientsLoseNothingAndAreServedAgainAfterEveryFault() {
+        assertPasses("--seed=" + TestLevel.seed(), "--minutes=10");
+    }
+
+    @Test
+    @Timeout(value = 45, unit = TimeUnit.MINUTES)
+    void harmfulChangesStayInTheFirstStageAndHarmlessOnesArePromoted() {
+        assertPasses("--rollouts");
+    }
+
+    private static void assertPasses(String... arguments) {
         Counterparts.require(ReferenceCommand.PROGRAMS.toArray(String[]::new));
         assumeTrue(ReferenceCommand.canCreateNamespaces(), "no network namespaces");
-        String seed = "--seed=" + TestLevel.seed();
 
-        assertThat(new CommandLine(new ReferenceCommand()).execute(seed, "--minutes=10"))
-                .as("the exit code of tests/reference %s, whose logs are in tests/target/reference", seed)
+        assertThat(new CommandLine(new ReferenceCommand()).execute(arguments))
+                .as(
+                        "the exit code of tests/reference %s, whose logs are in tests/target/reference",
+                        String.join(" ", arguments))
                 .isZero();
     }
 }

@@ -39,7 +39,7 @@ final class ReferenceRun {
         this.clientNames = clientNames;
     }
 
-    /** Takes the directory for logs, then the faults. */
+    /** Takes the directory for logs, then the faults or the changes. */
     public static void main(String[] arguments) throws Exception {
         // Only Unbound caches.
         Security.setProperty("networkaddress.cache.ttl", "0");
@@ -57,9 +57,16 @@ final class ReferenceRun {
         var run = new ReferenceRun(
                 deployment, new ReferenceClients(Path.of("root.pem"), logs.resolve("client.log")), names);
         run.awaitFirstResponses();
-        List<SiteFault> faults =
-                Stream.of(arguments).skip(1).map(SiteFault::parse).toList();
-        boolean hasPassed = faults.isEmpty() || run.test(faults);
+        List<String> steps = Stream.of(arguments).skip(1).toList();
+        boolean hasPassed;
+        if (Boolean.getBoolean("rollouts")) {
+            // The shop's clients add hosts with little traffic, which must not cause a rollback.
+            run.startClients();
+            hasPassed = new RolloutScenario(deployment, logs).run(WebsiteChange.parse(steps));
+        } else {
+            hasPassed = steps.isEmpty()
+                    || run.test(steps.stream().map(SiteFault::parse).toList());
+        }
         if (Boolean.getBoolean("keep")) {
             progress("ready; Ctrl-C removes everything. For a shell at the office, or to run a command there:");
             System.out.println("  " + Path.of("").toAbsolutePath().resolveSibling("enter") + " [COMMAND...]");
@@ -78,10 +85,14 @@ final class ReferenceRun {
         }
     }
 
-    private boolean test(List<SiteFault> faults) throws Exception {
+    private void startClients() {
         for (Kind kind : Kind.values()) {
             clientNames.forEach(client -> clients.start(client, kind));
         }
+    }
+
+    private boolean test(List<SiteFault> faults) throws Exception {
+        startClients();
         try {
             awaitService(clientNames, "before the first fault");
             for (int i = 0; i < faults.size(); i++) {
