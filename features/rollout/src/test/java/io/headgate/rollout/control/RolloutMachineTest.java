@@ -113,7 +113,7 @@ class RolloutMachineTest {
                 .isEqualTo(
                         "rollout 1 is rolled back in stage 1 of 4, node east-1: route failed the gate 5xx on east-1");
         assertThat(fleet.result().evidence().getFirst().words())
-                .isEqualTo("east-1: route: 5xx: requests 320 of 800 (40.0%), before: 0 of 1000 (0.0%);"
+                .isEqualTo("east-1: route: 5xx: requests 400 of 1000 (40.0%), before: 0 of 1000 (0.0%);"
                         + " not on the stable east-2, east-3, east-4");
     }
 
