@@ -51,6 +51,11 @@ import io.headgate.ratelimit.usage.UsageKey;
 import io.headgate.ratelimit.usage.UsagePeriod;
 import io.headgate.ratelimit.usage.UsageSeries;
 import io.headgate.ratelimit.usage.UsageSyncLoop;
+import io.headgate.rollout.analysis.AnalysisScope;
+import io.headgate.rollout.control.RolloutActions;
+import io.headgate.rollout.state.Rollout;
+import io.headgate.rollout.state.RolloutRepository;
+import io.headgate.rollout.state.RolloutRequest;
 import io.headgate.server.testing.EventCluster;
 import io.headgate.server.testing.LiveCommand;
 import io.headgate.server.testing.RunningNode;
@@ -61,6 +66,7 @@ import io.headgate.store.LockCall;
 import io.headgate.store.LockItem;
 import io.headgate.store.LockReply;
 import io.headgate.store.MemberStore;
+import io.headgate.store.Store;
 import io.headgate.store.Unavailable;
 import io.headgate.telemetry.EventLog;
 import io.headgate.testkit.FreePorts;
@@ -71,6 +77,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -127,6 +134,7 @@ class CoordinationTableTest {
                     yield store.lock(call) instanceof LockReply.Granted;
                 }
                 case CONFIGURE -> configures(store);
+                case ROLL_OUT -> rollsOut(store);
                 case ADMIT -> admits();
                 case DIVIDE -> divides(store);
                 case COUNT -> counts(store);
@@ -347,5 +355,19 @@ class CoordinationTableTest {
     @Test
     void theDocumentHasTheTable() throws Exception {
         assertThat(Files.readString(Path.of("../docs/reference/partitions.md"))).contains(CoordinationCommand.table());
+    }
+
+    private static boolean rollsOut(Store store) {
+        var request = new RolloutRequest(
+                new ConfigEditor.Attribution("", "", ""),
+                1,
+                "",
+                "",
+                /* force= */ false,
+                5,
+                List.of(),
+                AnalysisScope.general(List.of(), List.of()));
+        new RolloutRepository(store).replace(null, Rollout.after(null, "a", request), _ -> {});
+        return !new RolloutActions(store).abort("", Instant.EPOCH).running();
     }
 }

@@ -56,6 +56,11 @@ public enum CoordinationTable {
             Needs.COMMITMENT,
             "one transaction",
             "only on the side with a quorum; nodes keep serving"),
+    ROLL_OUT(
+            "advance or end a staged rollout",
+            Needs.COMMITMENT,
+            "one conditional transaction",
+            "only on the side with a quorum; others revert after 10 s"),
     ADMIT(
             "admit a request under a global rate limit",
             "each node's leased share of the limit",
@@ -183,7 +188,7 @@ public enum CoordinationTable {
             case READ -> ConsistencyModel.LINEARIZABLE.of(StandardObjects.register(2));
             case WRITE, LOCK, DIVIDE, BAN, CLAIM_REFRESH, SCALE, ORDER_CERTIFICATE, DELIVER, ENROL, DRILL ->
                 ConsistencyModel.LINEARIZABLE.of(StandardObjects.lease());
-            case CONFIGURE, PUBLISH -> ConsistencyModel.SEQUENTIAL.of(StandardObjects.log(3));
+            case CONFIGURE, ROLL_OUT, PUBLISH -> ConsistencyModel.SEQUENTIAL.of(StandardObjects.log(3));
             case ADMIT -> StandardSpecifications.shares(2);
         };
     }

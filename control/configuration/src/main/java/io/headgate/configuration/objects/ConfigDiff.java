@@ -44,6 +44,12 @@ public record ConfigDiff(String object, Kind kind, List<Field> fields) {
         fields = List.copyOf(fields);
     }
 
+    /** Returns whether the object exists before and after, and differs only within this key. */
+    public boolean changesOnly(String key) {
+        return kind == Kind.CHANGED
+                && fields.stream().allMatch(field -> field.path.equals(key) || field.path.startsWith(key + "."));
+    }
+
     /** Compares two plain values of an object: maps, lists and scalars. */
     public static ConfigDiff changed(ConfigObjectId id, @Nullable Object before, @Nullable Object after) {
         List<Field> fields = new ArrayList<>();

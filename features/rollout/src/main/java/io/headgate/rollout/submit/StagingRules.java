@@ -3,6 +3,8 @@ package io.headgate.rollout.submit;
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.HealthCheckConfig;
+import io.headgate.configuration.model.HostConfig;
+import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.model.NamedLimit;
 import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.model.QuotaConfig;
@@ -18,11 +20,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -56,12 +60,20 @@ public final class StagingRules {
      */
     static boolean canStage(ConfigProposal proposal, @Nullable Configuration stable) {
         Predicate<ConfigObjectId> isFleetWide = fleetWide(stable, proposal.next());
+        Set<String> reissued = stable == null ? Set.of() : withAnotherIssuer(stable, proposal.next());
         List<String> direct = new ArrayList<>();
         List<String> staged = new ArrayList<>();
         boolean hasFiles = false;
         for (ConfigObjectId id : proposal.candidate().objects()) {
             if (proposal.drains().contains(id)) {
                 direct.add("the drain of " + id);
+            }
+            if (reissued.contains(id.toString())) {
+                direct.add("the issuer of " + id);
+                if (proposal.diffs().stream()
+                        .anyMatch(diff -> diff.object().equals(id.toString()) && diff.changesOnly("tls"))) {
+                    continue;
+                }
             }
             if (isFleetWide.test(id)) {
                 direct.add(id.toString());
@@ -94,6 +106,38 @@ public final class StagingRules {
                 .collect(Collectors.toSet());
         return id -> FLEET_WIDE_KINDS.contains(id.kind())
                 || (id.kind().equals(ObjectKind.LIMITS.key()) && sharedLimits.contains(id.name()));
+    }
+
+    /** All nodes share one managed certificate for each name, so a node that ordered another would replace theirs. */
+    private static Set<String> withAnotherIssuer(Configuration stable, Configuration next) {
+        Map<String, String> issuers = new HashMap<>();
+        forEachIssuedName(stable, (_, name) -> issuers.put(name.getKey(), name.getValue()));
+        Set<String> objects = new HashSet<>();
+        forEachIssuedName(next, (object, name) -> {
+            if (!issuers.getOrDefault(name.getKey(), name.getValue()).equals(name.getValue())) {
+                objects.add(object);
+            }
+        });
+        return objects;
+    }
+
+    /** Passes on the id of each object with an issuer, for each of its names with that issuer. */
+    private static void forEachIssuedName(
+            Configuration configuration, BiConsumer<String, Map.Entry<String, String>> visitor) {
+        for (HostConfig host : configuration.hosts()) {
+            String issuer = host.issuer();
+            if (issuer != null) {
+                host.names().forEach(name -> visitor.accept("hosts/" + host.id(), Map.entry(name.toString(), issuer)));
+            }
+        }
+        for (ListenerConfig listener : configuration.listeners()) {
+            String issuer = listener.issuer();
+            if (issuer != null && listener instanceof ListenerConfig.Tcp tcp && tcp.tls() != null) {
+                tcp.tls()
+                        .names()
+                        .forEach(name -> visitor.accept("listeners/" + tcp.name(), Map.entry(name.toString(), issuer)));
+            }
+        }
     }
 
     static Duration bake(RolloutPolicy policy, ConfigProposal proposal, @Nullable Configuration stable) {

@@ -1,0 +1,168 @@
+package io.headgate.rollout.analysis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.balance.EndpointHealth;
+import io.headgate.balance.EndpointSpec;
+import io.headgate.balance.EndpointView;
+import io.headgate.balance.NewWorkPolicy;
+import io.headgate.configuration.ConfigReader;
+import io.headgate.configuration.ConfigResult;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.read.ConfigCache;
+import io.headgate.configuration.rollout.RolloutSignal;
+import io.headgate.proxy.stats.ProxyStats;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class NodeSamplerTest {
+    private static final long FAST_NANOS = 2_000_000;
+    private static final String TWO_ROUTES = "[{ match: { path: /api }, pool: app }, { pool: app }]";
+
+    @TempDir
+    Path directory;
+
+    /** The events since the start, which each new set of counters repeats. */
+    private final List<Consumer<ProxyStats>> events = new ArrayList<>();
+
+    private Configuration configuration(int port, String routes) throws IOException {
+        Path file = Files.writeString(directory.resolve("shop.yaml"), """
+                listeners: { web: { bind: "127.0.0.1:%d" } }
+                hosts: { shop: { routes: %s } }
+                pools: { app: { endpoints: ["127.0.0.1:9000"] } }
+                """.formatted(port, routes));
+        return ((ConfigResult.Valid) ConfigReader.read(file, _ -> {}, new ConfigCache())).configuration();
+    }
+
+    private NodeCounters counters() {
+        var stats = new ProxyStats();
+        events.forEach(event -> event.accept(stats));
+        return new NodeCounters(stats, Map.of(), /* isReady= */ true, Instant.EPOCH);
+    }
+
+    private void respond(int route, int requests, int status, long nanos) {
+        events.add(stats -> {
+            stats.listener("web").requests += requests;
+            IntStream.range(0, requests)
+                    .forEach(_ -> stats.route("shop", "shop[" + route + "]").finished(status, nanos));
+        });
+    }
+
+    private NodeSampler sampler(List<RolloutSignal> ignored, String... removals) throws IOException {
+        var sampler = new NodeSampler(
+                AnalysisScope.general(ignored, List.of(removals)), configuration(8080, TWO_ROUTES), counters());
+        respond(0, 30, 200, FAST_NANOS);
+        assertThat(failures(sampler)).isEmpty();
+        return sampler;
+    }
+
+    private List<String> failures(NodeSampler sampler) {
+        return sampler.next(counters()).readings().stream()
+                .filter(reading -> reading.counts().failed() > 0)
+                .map(reading -> reading.subject() + " " + reading.signal() + " "
+                        + reading.counts().words())
+                .toList();
+    }
+
+    @Test
+    void responsesCountForTheirRouteAndHostInTheirOwnInterval() throws IOException {
+        NodeSampler sampler = sampler(List.of(RolloutSignal.CLIENT_ERRORS));
+        respond(0, 5, 503, FAST_NANOS);
+        respond(0, 5, 401, FAST_NANOS);
+        respond(1, 10, 404, FAST_NANOS);
+        assertThat(failures(sampler))
+                .containsExactly(
+                        "route shop[0] (prefix /api) 5xx 5 of 10 (50.0%)",
+                        "route shop[1] (prefix /) not-found 10 of 10 (100.0%)",
+                        "host shop 5xx 5 of 20 (25.0%)",
+                        "host shop not-found 10 of 20 (50.0%)");
+        assertThat(failures(sampler)).isEmpty();
+    }
+
+    @Test
+    void slowIsRelativeToTheStableRevision() throws IOException {
+        NodeSampler sampler = sampler(List.of());
+        sampler.serve(configuration(8080, TWO_ROUTES), /* hasCandidate= */ true);
+        respond(0, 6, 200, 20 * FAST_NANOS);
+        respond(0, 4, 200, 100 * FAST_NANOS);
+        assertThat(failures(sampler)).contains("route shop[0] (prefix /api) latency 4 of 10 (40.0%)");
+    }
+
+    @Test
+    void aRouteKeepsItsSeriesWhenAnotherIsInsertedBeforeIt() throws IOException {
+        NodeSampler sampler = sampler(List.of());
+        respond(0, 1, 200, FAST_NANOS);
+        String series = sampler.next(counters()).readings().getFirst().series();
+        sampler.serve(
+                configuration(8080, TWO_ROUTES.replace("[", "[{ match: { path: /new }, pool: app }, ")),
+                /* hasCandidate= */ true);
+        respond(1, 1, 404, FAST_NANOS);
+        assertThat(sampler.next(counters()).readings())
+                .filteredOn(reading -> reading.parent() != null)
+                .extracting(reading -> reading.series() + " " + reading.signal())
+                .containsExactly(series + " 5xx");
+    }
+
+    @Test
+    void requestsWithoutARouteAndConnectionsWithoutARequestFail() throws IOException {
+        NodeSampler sampler = sampler(List.of());
+        events.add(stats -> {
+            stats.listener("web").accepted += 10;
+            stats.listener("web").requests += 4;
+            stats.listener("web").unrouted += 2;
+        });
+        assertThat(failures(sampler))
+                .containsExactly(
+                        "listener web connections 6 of 10 (60.0%)",
+                        "listener web (no host or route matches) not-found 2 of 4 (50.0%)");
+    }
+
+    @Test
+    void anAllowedRemovalExcusesMissingPagesButNoErrors() throws IOException {
+        NodeSampler sampler = sampler(List.of(), "shop/0");
+        sampler.serve(configuration(8080, "[{ pool: app }]"), /* hasCandidate= */ true);
+        respond(0, 8, 404, FAST_NANOS);
+        respond(0, 2, 401, FAST_NANOS);
+        assertThat(failures(sampler)).containsExactly("host shop 4xx 2 of 10 (20.0%)");
+    }
+
+    @Test
+    void aPortWithClientsMayMoveOnlyIfThatIsAllowed() throws IOException {
+        NodeSampler strict = sampler(List.of());
+        NodeSampler allowed = sampler(List.of(), "listeners/web");
+        strict.serve(configuration(8081, TWO_ROUTES), /* hasCandidate= */ true);
+        allowed.serve(configuration(8081, TWO_ROUTES), /* hasCandidate= */ true);
+        assertThat(failures(strict)).containsExactly("listeners/web at TCP port 8080 listener 1 of 1 (100.0%)");
+        assertThat(failures(allowed)).isEmpty();
+    }
+
+    @Test
+    void aPoolFailsAtASiteWithoutAHealthyEndpoint() throws IOException {
+        NodeSampler sampler = sampler(List.of());
+        events.add(stats -> stats.addPool(
+                "app",
+                new ProxyStats.PoolView(
+                        1,
+                        /* inPanic= */ false,
+                        1,
+                        List.of(
+                                endpoint("east", EndpointHealth.UNHEALTHY), endpoint("east", EndpointHealth.HEALTHY),
+                                endpoint("west", EndpointHealth.UNHEALTHY),
+                                        endpoint("south", EndpointHealth.PENDING)))));
+        assertThat(failures(sampler)).containsExactly("pool app at west health 1 of 1 (100.0%)");
+    }
+
+    private static EndpointView endpoint(String site, EndpointHealth health) {
+        var spec = new EndpointSpec(site + health, site, 1, NewWorkPolicy.ALWAYS);
+        return new EndpointView(spec, health, /* ejected= */ false, /* available= */ true, 0, 0, 0);
+    }
+}
