@@ -1,7 +1,9 @@
 package io.headgate.cli.config;
 
 import io.headgate.cli.ConfigCommit;
+import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.rollout.submit.ChangeSubmitter;
+import io.headgate.rollout.submit.Submission;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -26,10 +28,16 @@ public final class RollbackCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        return commit.run(
-                Path.of("").toAbsolutePath(),
-                "rollback to revision " + revision,
-                (editor, signature) -> editor.rollback(revision, commit.force(), signature),
-                (store, outcome) -> ChangeSubmitter.afterRollback(store, outcome, commit.signature("")));
+        var _ = commit.requestedWait();
+        return commit.client().withStore(store -> {
+            Submission done = ChangeSubmitter.rollback(
+                    store,
+                    commit.editor(new ConfigRepository(store), Path.of("").toAbsolutePath()),
+                    revision,
+                    /* base= */ null,
+                    commit.force(),
+                    commit.signature("rollback to revision " + revision));
+            return commit.report(store, done.outcome(), done.notes());
+        });
     }
 }

@@ -501,8 +501,8 @@ public final class ConfigApi implements NodeComponent {
             return Applied.previewed(preview, ChangeSubmitter.notesOnDirect(preview));
         }
         Attribution attribution = attribution(request, "rollback to revision " + revision);
-        Outcome outcome = editor(store).rollback(revision, base, force, attribution);
-        return afterCommit(store, outcome, ChangeSubmitter.afterRollback(store, outcome, attribution));
+        Submission done = ChangeSubmitter.rollback(store, editor(store), revision, base, force, attribution);
+        return afterCommit(store, done.outcome(), done.notes());
     }
 
     private static String text(byte[] body) {

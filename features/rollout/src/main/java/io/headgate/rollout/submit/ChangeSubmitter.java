@@ -264,15 +264,28 @@ public final class ChangeSubmitter {
                 : List.of();
     }
 
-    /** Aborts the running rollout after a rollback, and returns the notes for both. */
-    public static List<String> afterRollback(Store store, Outcome outcome, Attribution attribution) {
-        List<String> notes = new ArrayList<>(notesOnDirect(outcome));
-        new RolloutActions(store)
+    /**
+     * Aborts the running rollout, and then returns to an earlier revision as {@link ConfigEditor#rollback(long, Long,
+     * boolean, Attribution)} does. In the other order, the rollout could be promoted in between.
+     */
+    public static Submission.Direct rollback(
+            Store store,
+            ConfigEditor editor,
+            long revision,
+            @Nullable Long base,
+            boolean force,
+            Attribution attribution) {
+        Optional<Rollout> aborted = new RolloutActions(store)
                 .abortIf(
-                        _ -> true,
+                        _ -> {
+                            var _ = editor.previewRollback(revision, base, force); // Throws if it would be rejected.
+                            return true;
+                        },
                         attribution.author() + " rolled the configuration back",
-                        Instant.parse(attribution.time()))
-                .ifPresent(aborted -> notes.add(aborted.words()));
-        return notes;
+                        Instant.parse(attribution.time()));
+        Outcome outcome = editor.rollback(revision, base, force, attribution);
+        List<String> notes = new ArrayList<>(notesOnDirect(outcome));
+        aborted.map(Rollout::words).ifPresent(notes::add);
+        return new Submission.Direct(outcome, notes);
     }
 }
