@@ -48,7 +48,7 @@ final class FailoverDirector implements Client<ClusterMessage, List<SiteEvent>> 
         this.world = world;
         this.invariants = invariants;
         events = new ArrayDeque<>(script);
-        client = new ModelStoreClient(environment, world);
+        client = new ModelStoreClient(environment, world.selection, world::nextId);
         operator = new FailoverOperator(environment, client, world, invariants);
         shoppers = List.of(
                 new CachingShopper(world, Duration.ofSeconds(5)), new CachingShopper(world, Duration.ofSeconds(30)));

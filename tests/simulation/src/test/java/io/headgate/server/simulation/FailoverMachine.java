@@ -37,7 +37,7 @@ final class FailoverMachine implements Node<ClusterMessage> {
         this.world = world;
         this.invariants = invariants;
         ownStore = member == null ? null : new OwnStore(environment, member, world::nextId);
-        client = new ModelStoreClient(environment, world);
+        client = new ModelStoreClient(environment, world.selection, world::nextId);
         site = world.site(environment.self());
     }
 

@@ -12,6 +12,7 @@ import io.headgate.property.RunReport;
 import io.headgate.property.Settings;
 import io.headgate.server.simulation.ModelStoreClient.Selection;
 import io.headgate.server.simulation.SiteEvent.Kind;
+import io.headgate.simulation.Scenario;
 import io.headgate.simulation.Simulation;
 import io.headgate.simulation.SimulationFailure;
 import java.io.IOException;
@@ -121,13 +122,13 @@ final class FailoverMutantsTest {
     }
 
     /** Runs one seed without shrinking, and returns its violations as text. */
-    static String violations(Supplier<FailoverScenario> scenario, long seed) {
+    static <M, O, R> String violations(Supplier<? extends Scenario<M, O, R>> scenario, long seed) {
         // Strands switch much faster with a virtual thread than with a platform thread.
         return CompletableFuture.supplyAsync(() -> run(scenario, seed), Thread::startVirtualThread)
                 .join();
     }
 
-    private static String run(Supplier<FailoverScenario> scenario, long seed) {
+    private static <M, O, R> String run(Supplier<? extends Scenario<M, O, R>> scenario, long seed) {
         var found = new StringBuilder();
         RunReport report = Hegel.run(
                 tc -> {

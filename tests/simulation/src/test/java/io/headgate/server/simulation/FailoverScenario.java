@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 public class FailoverScenario implements Scenario<ClusterMessage, List<SiteEvent>, Boolean> {
     /** Production's election timeout, on which a write lease depends, with fewer heartbeats. */
-    private static final ReplicaSettings SETTINGS = new ReplicaSettings(
+    static final ReplicaSettings SETTINGS = new ReplicaSettings(
             new PaxosSettings(
                     /* heartbeatNanos= */ 200_000_000,
                     PaxosSettings.DEFAULT.electionNanos(),

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /** A model of how {@code EtcdStore} chooses among the store's members. Confined to its machine. */
 final class ModelStoreClient implements StrandStore.Member {
@@ -32,14 +33,17 @@ final class ModelStoreClient implements StrandStore.Member {
     private record Pending(Ask ask, Consumer<Result> then) {}
 
     private final Environment<ClusterMessage> environment;
-    private final FailoverWorld world;
+    private final Selection selection;
+    private final LongSupplier ids;
     private final SortedMap<Long, Pending> pending = new TreeMap<>();
     private final Set<Long> probes = new HashSet<>();
     private int selected;
 
-    ModelStoreClient(Environment<ClusterMessage> environment, FailoverWorld world) {
+    /** @param ids supplies numbers that are unique in the run */
+    ModelStoreClient(Environment<ClusterMessage> environment, Selection selection, LongSupplier ids) {
         this.environment = environment;
-        this.world = world;
+        this.selection = selection;
+        this.ids = ids;
         selected = environment.random().nextInt(FailoverWorld.MEMBERS.size());
     }
 
@@ -47,9 +51,9 @@ final class ModelStoreClient implements StrandStore.Member {
     public void ask(Ask what, Consumer<Result> then) {
         // A member that lacks a transaction's revision catches up first.
         Ask ask = what instanceof Ask.Read(var range) ? new Ask.ReadLatest(range) : what;
-        long id = world.nextId();
+        long id = ids.getAsLong();
         pending.put(id, new Pending(ask, then));
-        if (world.selection == Selection.ROUND_ROBIN) {
+        if (selection == Selection.ROUND_ROBIN) {
             selected = (selected + 1) % FailoverWorld.MEMBERS.size();
         }
         send(selected, id, ask);
@@ -68,8 +72,8 @@ final class ModelStoreClient implements StrandStore.Member {
     }
 
     private void search() {
-        if (world.selection == Selection.PROBING) {
-            long id = world.nextId();
+        if (selection == Selection.PROBING) {
+            long id = ids.getAsLong();
             probes.add(id);
             FailoverWorld.MEMBERS.forEach(member -> send(member, id, new Ask.Begin(/* isStrict= */ true)));
         }
@@ -86,7 +90,7 @@ final class ModelStoreClient implements StrandStore.Member {
                 selected = from;
                 pending.forEach((id, call) -> send(from, id, call.ask));
             }
-        } else if (from == selected || world.selection == Selection.ROUND_ROBIN) {
+        } else if (from == selected || selection == Selection.ROUND_ROBIN) {
             complete(reply.id(), reply.result());
         }
     }
