@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import io.headgate.admin.AdminCertificate;
+import io.headgate.cli.node.StatusText;
 import io.headgate.configuration.model.AdminRole;
 import io.headgate.server.testing.LiveCommand;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.testing.RunningStore.Run;
 import io.headgate.server.torture.StoreLoopback;
+import io.headgate.testkit.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -49,6 +51,7 @@ class ConfigApiTest {
     private final List<AutoCloseable> running = new ArrayList<>();
     private final Map<AdminRole, String> tokens = new java.util.EnumMap<>(AdminRole.class);
     private String admin = "";
+    private String endpoint = "";
 
     @BeforeEach
     void start() throws Exception {
@@ -65,6 +68,7 @@ class ConfigApiTest {
         }
         RunningStore store = RunningStore.in(folder.resolve("store"));
         running.add(store);
+        endpoint = store.endpoint;
         admin = "127.0.0.1:" + ports.client(0).getPort();
         Path file = Files.writeString(folder.resolve("edge-1.yaml"), """
                 node: { name: edge-1, site: east }
@@ -158,6 +162,95 @@ class ConfigApiTest {
                                 "some-operate from 127.0.0.1: /v1/drain {site=west}: refused: every site is drained"));
     }
 
+    private JsonNode accepted(String path, String body) throws IOException, InterruptedException {
+        HttpResponse<String> response = ask(AdminRole.ADMIN, "POST", path, body);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(202);
+        return JSON.readTree(response.body());
+    }
+
+    private JsonNode get(String path) throws IOException, InterruptedException {
+        return json(ask(AdminRole.READ, "GET", path, ""));
+    }
+
+    private String post(AdminRole role, String path, String body) throws IOException, InterruptedException {
+        HttpResponse<String> response = ask(role, "POST", path, body);
+        return response.statusCode() + " " + response.body();
+    }
+
+    @Test
+    void aPolicyStagesAChangeThatOnlyAnAdminMayPromote() throws Exception {
+        assertThat(ask(AdminRole.READ, "GET", "/v1/rollout", "").statusCode()).isEqualTo(404);
+        assertThat(post(AdminRole.ADMIN, "/v1/apply", "rollout: { bake: 1h }")).startsWith("200");
+        assertThat(post(AdminRole.ADMIN, "/v1/apply?dry-run=true", "drain: 5s"))
+                .startsWith("200")
+                .contains("would be rolled out in stages of 3600 s");
+
+        JsonNode started = accepted("/v1/apply?ignore=4xx,latency", "drain: 5s");
+
+        assertThat(started.path("revision").asLong())
+                .isEqualTo(started.path("before").asLong())
+                .isEqualTo(2);
+        assertThat(started.at("/rollout/author").asString()).isEqualTo("some-admin@edge-1");
+        assertThat(started.path("warnings").toString()).contains("not live until rollout 1 is promoted");
+        assertThat(post(AdminRole.ADMIN, "/v1/apply", "drain: 6s"))
+                .startsWith("409")
+                .contains("is still changing");
+        Await.until(
+                "the candidate",
+                () -> get("/v1/rollout").at("/nodes/0/serving").asString("").equals("candidate"));
+        assertThat(StatusText.render(JSON.treeToValue(get("/status"), Map.class)))
+                .containsPattern("running +candidate +drain +rollout 1: stage 1 of 1");
+        assertThat(ask(AdminRole.READ, "GET", "/metrics", "").body())
+                .contains("headgate_rollout_state{state=\"running\"} 1", "headgate_rollout_candidate 1");
+        assertThat(RunningStore.headgate("nodes", "--endpoints", endpoint).out())
+                .containsPattern("CANDIDATE\\s+1 +edge-1");
+
+        assertThat(post(AdminRole.READ, "/v1/rollout/pause", "")).startsWith("403");
+        assertThat(post(AdminRole.READ, "/v1/rollout/abort", "")).startsWith("403");
+        assertThat(post(AdminRole.OPERATE, "/v1/rollout/promote", "")).startsWith("403");
+        assertThat(post(AdminRole.OPERATE, "/v1/rollout/abort?number=7", "")).startsWith("409");
+        assertThat(post(AdminRole.OPERATE, "/v1/rollout/pause?number=1", ""))
+                .startsWith("200")
+                .contains("paused");
+        assertThat(post(AdminRole.OPERATE, "/v1/drain?site=west", "")).startsWith("200");
+        assertThat(post(AdminRole.ADMIN, "/v1/rollout/promote", "")).contains("\"running\"");
+        assertThat(post(AdminRole.ADMIN, "/v1/rollout/promote?full=true", "")).contains("promoted to revision 4");
+        assertThat(get("/v1/get?objects=drain").at("/objects/drain").asString()).isEqualTo("5s");
+    }
+
+    @Test
+    void directChangesSaySoAndEndARolloutThatTheyOverride() throws Exception {
+        json(ask(
+                AdminRole.ADMIN,
+                "POST",
+                "/v1/apply",
+                "{ rollout: { bake: 1h }, limits: { all: { rate: 1/s, scope: global } } }"));
+        assertThat(post(AdminRole.ADMIN, "/v1/apply?rollout=true&emergency=true", "drain: 5s"))
+                .startsWith("400");
+        assertThat(post(AdminRole.ADMIN, "/v1/apply?ignore=6xx", "drain: 5s"))
+                .startsWith("400")
+                .contains("latency");
+
+        accepted("/v1/apply", "drain: 5s");
+        assertThat(post(AdminRole.ADMIN, "/v1/limit?limit=all&rate=2/s", ""))
+                .startsWith("200")
+                .contains("applies directly");
+        assertThat(post(AdminRole.OPERATE, "/v1/rollout/abort", "")).contains("some-operate@edge-1 ended it");
+        assertThat(post(AdminRole.OPERATE, "/v1/rollout/abort", ""))
+                .startsWith("409")
+                .contains("no rollout is running");
+
+        accepted("/v1/apply", "drain: 5s");
+        assertThat(post(AdminRole.ADMIN, "/v1/apply?emergency=true", "drain: 6s"))
+                .startsWith("200")
+                .contains("it is an emergency", "rollout 2 is aborted");
+
+        accepted("/v1/apply", "drain: 5s");
+        assertThat(post(AdminRole.ADMIN, "/v1/rollback?revision=2", ""))
+                .startsWith("200")
+                .contains("applies directly", "rollout 3 is aborted");
+    }
+
     @Test
     void anImportOfAnotherServerIsRejected() throws Exception {
         String imported = """
@@ -214,6 +307,7 @@ class ConfigApiTest {
     /** Who generates a client from the document gets what it says. */
     @Test
     void answersAreAsTheOpenApiDocumentSays() throws Exception {
+        accepted("/v1/apply?rollout=true", "drain: 5s");
         var document = (ObjectNode) json(ask(AdminRole.READ, "GET", "/openapi.json", ""));
         assertThat(document.path("openapi").asString()).isEqualTo("3.1.0");
         SchemaRegistry registry = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);

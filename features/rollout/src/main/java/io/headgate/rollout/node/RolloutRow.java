@@ -6,6 +6,7 @@ import static io.headgate.telemetry.ColumnOutput.shown;
 import static io.headgate.telemetry.StatusColumn.count;
 import static io.headgate.telemetry.StatusColumn.counts;
 import static io.headgate.telemetry.StatusColumn.flag;
+import static io.headgate.telemetry.StatusColumn.part;
 import static io.headgate.telemetry.StatusColumn.text;
 import static io.headgate.telemetry.StatusColumn.time;
 import static io.headgate.telemetry.StatusColumn.word;
@@ -19,7 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The running or last rollout, as one node has last read it.
@@ -32,6 +32,16 @@ public record RolloutRow(Rollout rollout, boolean isCandidate, long stageSeconds
                     Stream.of("running", "paused"),
                     Stream.of(RolloutResult.Kind.values()).map(RolloutResult.Kind::toString))
             .toList();
+
+    private static final Relation<RolloutResult> RESULT = Relation.<RolloutResult>of("rolloutResult")
+            .with(
+                    time(
+                            "time",
+                            "Time when the rollout ended.",
+                            result -> Instant.parse(result.time()),
+                            gauge("headgate_rollout_ended_timestamp_seconds")
+                                    .saying("Time when the last rollout ended, in seconds since 1970.")),
+                    count("revision", "Revision that it was promoted to; otherwise 0.", RolloutResult::revision));
 
     public static final Relation<RolloutRow> RELATION = Relation.<RolloutRow>of("rollout")
             .titled("ROLLOUT")
@@ -67,12 +77,7 @@ public record RolloutRow(Rollout rollout, boolean isCandidate, long stageSeconds
                             "Bake time of each stage of the rollout, in seconds.",
                             row -> row.rollout.request().bakeSeconds(),
                             gauge("headgate_rollout_bake_seconds")),
-                    time(
-                            "ended",
-                            "Time when the rollout ended; null while it runs.",
-                            RolloutRow::ended,
-                            gauge("headgate_rollout_ended_timestamp_seconds")
-                                    .saying("Time when the last rollout ended, in seconds since 1970.")),
+                    part("result", "End of the rollout; null while it runs.", RESULT, row -> row.rollout.result()),
                     flag(
                             "isCandidate",
                             "1 while this node serves the candidate of a rollout, otherwise 0.",
@@ -94,10 +99,5 @@ public record RolloutRow(Rollout rollout, boolean isCandidate, long stageSeconds
         Map<String, Long> states = new LinkedHashMap<>();
         STATES.forEach(state -> states.put(state, state.equals(rollout.state()) ? 1L : 0L));
         return states;
-    }
-
-    private @Nullable Instant ended() {
-        RolloutResult result = rollout.result();
-        return result == null ? null : Instant.parse(result.time());
     }
 }
