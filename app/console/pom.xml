@@ -25,6 +25,7 @@
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-fleet</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-systables</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-drill</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-rollout</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-admin</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-member</artifactId></dependency>
     <dependency><groupId>org.commonmark</groupId><artifactId>commonmark</artifactId></dependency>

@@ -304,6 +304,7 @@ class ConsoleBrowserTest {
                     "explain?url=http://shop.example.com/api/cart",
                     "configuration",
                     "objects",
+                    "rollout",
                     "object?name=pools/api",
                     "revision?number=1",
                     "edit?name=pools/api",

@@ -10,6 +10,7 @@ import io.headgate.console.pages.ConsolePage;
 import io.headgate.server.console.ConsoleClient.Page;
 import io.headgate.server.testing.LiveCommand;
 import io.headgate.testkit.Await;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -31,11 +32,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system-console")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConsolePagesTest {
+    private final Path directory;
     private final ConsoleFleet fleet;
     private final ConsoleFleet.Member node;
     private final ConsoleClient admin;
 
     ConsolePagesTest(@TempDir Path directory) {
+        this.directory = directory;
         fleet = new ConsoleFleet(directory, 1);
         node = fleet.members.getFirst();
         admin = new ConsoleClient(node.admin());
@@ -243,6 +246,67 @@ class ConsolePagesTest {
         fleet.apply("limits: { parallel: { concurrency: 9 } }", "meanwhile");
         assertThat(admin.post("perform", rollback.form()).text()).contains("not at base revision");
         assertThat(admin.perform("roll-back&revision=" + start).text()).contains("- concurrency: 9 + concurrency: 100");
+    }
+
+    @Test
+    void anEditUnderAPolicyIsRolledOutAndDirectedFromItsPage() throws Exception {
+        Path policy = Files.writeString(directory.resolve("policy.yaml"), "rollout: { bake: 1h }");
+        String before = revision();
+        fleet.headgate("apply", policy.toString());
+        Page editor = admin.get("edit?name=limits/parallel");
+        Page review = admin.post("confirm", editor.form("text", "limits: { parallel: { concurrency: 7 } }"));
+        assertThat(review.text()).contains("would be rolled out in stages");
+        assertThat(admin.post("perform", review.form("message", MARKUP)).text())
+                .containsPattern("Rollout [0-9]+ has started")
+                .doesNotContain("Done.");
+
+        Page page = admin.await("rollout", "east-1 east candidate");
+        String number = page.text().replaceFirst(".*?Rollout ([0-9]+).*", "$1");
+        assertThat(page.text()).contains("1. node east-1 east-1 running", "limits/parallel");
+        assertThat(page.html()).contains("&lt;img").doesNotContain("<img");
+        assertThat(admin.await("overview", "limits/parallel is being rolled out")
+                        .links())
+                .contains("rollout");
+        try (var operator = new ConsoleClient(node.admin()).signIn("operate")) {
+            assertThat(operator.get("rollout").text())
+                    .contains("Pause", "Abort")
+                    .doesNotContain("Promote");
+            operator.perform("pause-rollout&number=" + number);
+            operator.await("rollout", "east-1 paused");
+        }
+
+        Map<String, String> urgent = editor.form("text", "drain: 7s");
+        assertThat(admin.post("confirm", urgent).status()).isEqualTo(409);
+        urgent.put("emergency", "true");
+        assertThat(admin.post("perform", admin.post("confirm", urgent).form()).text())
+                .contains("Done.");
+        assertThat(admin.perform("promote-rollout&number=" + number, "full", "true")
+                        .text())
+                .contains("is promoted to revision");
+        fleet.headgate("apply", "--remove", "rollout");
+        fleet.headgate("rollback", before);
+    }
+
+    /** Waits for a baseline and for the failures after it. */
+    @Test
+    @Tag("exhaustive")
+    void aRollbackIsShownWithItsEvidence() throws Exception {
+        Path change = Files.writeString(
+                directory.resolve("wrong-port.yaml"),
+                "pools: { storefront: { endpoints: { east: [\"%s\"] } } }".formatted(fleet.deadEndpoint));
+        fleet.headgate("apply", change.toString(), "--rollout", "--wait", "0");
+        Await.until(ConsoleFleet.TIMEOUT, fleet::logs, () -> {
+            for (int i = 0; i < 10; i++) {
+                fleet.request(node, "GET", "/");
+            }
+            return admin.get("rollout").text().contains("is rolled back");
+        });
+
+        assertThat(admin.get("rollout").text())
+                .contains("Evidence", "east-1 5xx")
+                .doesNotContain("Abort");
+        assertThat(admin.await("overview", "pools/storefront was rolled back").html())
+                .contains("./runbook#" + RunbookSection.ROLLED_BACK.anchor());
     }
 
     @Test

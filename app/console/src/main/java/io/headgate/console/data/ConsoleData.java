@@ -2,10 +2,15 @@ package io.headgate.console.data;
 
 import io.headgate.admin.AdminApi;
 import io.headgate.admin.AdminApi.Caller;
+import io.headgate.admin.AdminServer.Answer;
+import io.headgate.admin.AdminServer.Refused;
+import io.headgate.base.Json;
 import io.headgate.configuration.model.AdminRole;
 import io.headgate.console.data.SharedReading.Loader;
 import io.headgate.fleet.membership.NodeRegistry;
+import io.headgate.rollout.state.RolloutView;
 import io.headgate.systables.TrafficHistory;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -45,6 +51,7 @@ public final class ConsoleData {
     private final SharedReading<List<NodeRegistry.Entry>> absentNodes;
     private final SharedReading<ConfigHistory> history;
     private final SharedReading<DrillActivity> drills;
+    private final SharedReading<Optional<RolloutView>> rollout;
 
     /** Guarded by itself; the least recently used first. */
     private final LinkedHashMap<List<Object>, SharedReading<?>> keyed =
@@ -70,6 +77,7 @@ public final class ConsoleData {
         absentNodes = every(SLOW, "the list of lost nodes", _ -> NodeRegistry.absent(store().client()));
         history = every(FAST, "the configuration history", previous -> ConfigHistory.read(store().client(), previous));
         drills = every(FAST, "the drills", _ -> DrillActivity.read(store().client()));
+        rollout = every(FAST, "the rollout", _ -> latestRollout());
     }
 
     private static <T> SharedReading<T> every(Duration interval, String source, Loader<T> loader) {
@@ -87,6 +95,20 @@ public final class ConsoleData {
             throw new IOException("this node has no store");
         }
         return store;
+    }
+
+    private Optional<RolloutView> latestRollout() throws IOException {
+        var body = new ByteArrayOutputStream();
+        try {
+            call(api, AdminRole.READ, "/v1/rollout", Map.of()).body().writeTo(body);
+        } catch (Refused refused) {
+            // A node without a store and without a policy responds with 409.
+            if (refused.status() == 404 || refused.status() == 409) {
+                return Optional.empty();
+            }
+            throw refused;
+        }
+        return Optional.of(Json.read(body.toByteArray(), RolloutView.class));
     }
 
     private List<DataRow> rows(String table) {
@@ -133,6 +155,11 @@ public final class ConsoleData {
         return drills.read();
     }
 
+    /** Returns the running or last rollout; its value is empty if there was none. */
+    public Reading<Optional<RolloutView>> rollout() throws InterruptedException {
+        return rollout.read();
+    }
+
     /** Returns the report of a drill as HTML. */
     public Reading<String> drillReport(long id) throws InterruptedException {
         return read(List.of("drill", id), "the report", MAX_INTERVAL, _ -> DrillActivity.report(store().client(), id));
@@ -153,7 +180,11 @@ public final class ConsoleData {
     }
 
     static DataRow get(AdminApi api, AdminRole role, String path, Map<String, String> parameters) throws IOException {
-        return DataRow.of(api.call(api.route("GET", path), new Caller("console", role, ""), parameters, new byte[0]));
+        return DataRow.of(call(api, role, path, parameters));
+    }
+
+    private static Answer call(AdminApi api, AdminRole role, String path, Map<String, String> parameters) {
+        return api.call(api.route("GET", path), new Caller("console", role, ""), parameters, new byte[0]);
     }
 
     @SuppressWarnings("unchecked") // the first element of a key determines the type
@@ -171,7 +202,7 @@ public final class ConsoleData {
 
     /** Makes the next pages show the effect of a change. */
     public void invalidate() {
-        Stream.of(fleet, events, absentNodes, history).forEach(SharedReading::invalidate);
+        Stream.of(fleet, events, absentNodes, history, rollout).forEach(SharedReading::invalidate);
         synchronized (keyed) {
             keyed.values().forEach(SharedReading::invalidate);
         }

@@ -10,6 +10,8 @@ public enum RunbookSection {
     TASK("a-background-task-fails"),
     DELIVERY("events-are-not-delivered-or-publishers-get-507"),
     REJECTED("a-configuration-change-has-no-effect"),
+    ROLLED_BACK("a-rollout-is-rolled-back"),
+    NOT_REVERTED("a-node-has-not-reverted"),
     KUBERNETES("a-kubernetes-object-has-no-effect"),
     SITE("a-site-gets-no-clients"),
     WRITER("a-data-store-has-no-writer-or-the-wrong-one"),

@@ -4,6 +4,7 @@ import io.headgate.admin.AdminRoute;
 import io.headgate.admin.AdminServer.Refused;
 import io.headgate.base.Json;
 import io.headgate.console.data.DataRow;
+import io.headgate.console.data.Href;
 import io.headgate.console.data.StatusLevel;
 import io.headgate.console.view.Banner;
 import io.headgate.console.view.Button;
@@ -16,14 +17,22 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Asks for the confirmation of a {@link ConsoleAction}, with its diff if it has one, and performs it. Stateless. */
 final class ActionPages {
     /** Work of many steps stops after this time, well before the admin server's limit for a response. */
     private static final Duration STEPS_LIMIT = Duration.ofSeconds(20);
 
+    /** The parameters of the editor that affect a dry run. */
+    private static final List<String> OPTIONS = Stream.concat(
+                    Stream.of("base", "prune"),
+                    ConfigurationPages.STAGING.stream().map(Field::name))
+            .toList();
+
     /** The parameters of the editor, which a review passes on. */
-    private static final List<String> EDITOR = List.of("name", "base", "prune", "text");
+    private static final List<String> EDITOR =
+            Stream.concat(Stream.of("name", "text"), OPTIONS.stream()).toList();
 
     private ActionPages() {}
 
@@ -69,8 +78,7 @@ final class ActionPages {
 
     /** Adds the result of a dry run to the page and its form. Returns false if there is nothing to change. */
     private static boolean preview(PageRequest request, ConsoleAction action, PageView view, InputForm form) {
-        Map<String, String> parameters =
-                request.parameters(action == ConsoleAction.APPLY ? List.of("base", "prune") : action.keys);
+        Map<String, String> parameters = request.parameters(action == ConsoleAction.APPLY ? OPTIONS : action.keys);
         parameters.put("dry-run", "true");
         DataRow result;
         boolean needsForce = false;
@@ -127,7 +135,12 @@ final class ActionPages {
         try {
             if (action.changesConfiguration()) {
                 DataRow result = request.call("POST", action.path, parameters, body(request, action));
-                if (result.count("revision") != result.count("before")) {
+                DataRow rollout = result.part("rollout");
+                if (rollout != null) {
+                    view.buttons(List.of(Button.of("Follow the rollout", Href.to("rollout"))))
+                            .add(new Banner(
+                                    StatusLevel.NEUTRAL, "Rollout " + rollout.count("number") + " has started."));
+                } else if (result.count("revision") != result.count("before")) {
                     view.add(new Banner(
                             StatusLevel.GOOD,
                             "Done. The configuration is at revision " + result.count("revision") + "."));
@@ -136,8 +149,12 @@ final class ActionPages {
             } else if (EnumSet.of(ConsoleAction.REPLAY, ConsoleAction.RETRY_ALL).contains(action)) {
                 view.add(performInSteps(request, action, parameters));
             } else {
-                request.call("POST", action.path, parameters, body(request, action));
-                view.add(new Banner(StatusLevel.GOOD, "Done. " + action.effect));
+                DataRow result = request.call("POST", action.path, parameters, body(request, action));
+                // The effect of a promotion depends on the rollout's state.
+                String effect = action == ConsoleAction.PROMOTE_ROLLOUT
+                        ? RolloutPage.sentence(result.text("summary"))
+                        : action.effect;
+                view.add(new Banner(StatusLevel.GOOD, "Done. " + effect));
             }
         } catch (Refused refused) {
             return rejected(request, action, refused);

@@ -1,6 +1,7 @@
 package io.headgate.console.pages;
 
 import io.headgate.admin.AdminServer.Refused;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.console.data.ConfigHistory;
 import io.headgate.console.data.ConfigHistory.Entry;
@@ -37,6 +38,14 @@ final class ConfigurationPages {
     /** Longer text is neither shown nor edited here. It is about 3,000 endpoints. */
     private static final int MAX_CHARS = 100_000;
 
+    /** The editor's inputs under a rollout policy, which are parameters of {@code /v1/apply}. */
+    static final List<Field> STAGING = List.of(
+            Field.optional("ignore", "Signals that do not roll it back", "none; or 4xx,latency"),
+            Field.optional(
+                    "allow-removal", "Names that it may remove despite their traffic", "none; or shop.example.com/old"),
+            Field.optional("emergency", "Emergency: apply it to all nodes at once, without a rollout", "")
+                    .as(InputForm.Kind.CONSENT));
+
     private ConfigurationPages() {}
 
     /** Returns where the configuration is changed if that is not the console, or null. */
@@ -55,11 +64,12 @@ final class ConfigurationPages {
         return whyReadOnly(request) == null ? List.of(Button.of("Definition", Href.to("object", object))) : List.of();
     }
 
-    private static Tabs tabs(PageRequest request) {
-        boolean isHistory = request.self().page().equals("configuration");
+    static Tabs tabs(PageRequest request) {
+        String page = request.self().page();
         return new Tabs("Configuration views")
-                .add("History", Href.to("configuration"), isHistory)
-                .add("Objects", Href.to("objects"), !isHistory);
+                .add("History", Href.to("configuration"), page.equals("configuration"))
+                .add("Objects", Href.to("objects"), page.equals("objects"))
+                .add("Rollout", Href.to("rollout"), page.equals("rollout"));
     }
 
     static PageView history(PageRequest request) throws InterruptedException {
@@ -69,6 +79,7 @@ final class ConfigurationPages {
         if (hasStore) {
             view.add(tabs(request));
         }
+        RolloutPage.addNotice(request, fleet, view);
         fleet.rows().rows("nodes").stream()
                 .flatMap(node -> NodePages.rejection(node).stream())
                 .limit(3)
@@ -86,6 +97,9 @@ final class ConfigurationPages {
                         "Served by",
                         Cell.of(current + " of " + Formats.count(fleet.nodes().size(), "node")))
                 .add("Contents", Cell.of(own.text("configuration_summary"))));
+        if (!hasStore && own.has("rollout_result_time")) {
+            view.buttons(List.of(Button.of("Last rollout", Href.to("rollout"))));
+        }
         ConfigHistory history = hasStore ? request.optional(request.data().history()) : null;
         if (history != null) {
             view.add(revisions(request, history));
@@ -135,7 +149,7 @@ final class ConfigurationPages {
                         : ConsoleAction.ROLL_BACK.button(request, Long.toString(entry.number())));
     }
 
-    private static Cell revisionLink(long number) {
+    static Cell revisionLink(long number) {
         return Cell.of("Revision " + number).linkedTo(Href.to("revision").with("number", number));
     }
 
@@ -222,7 +236,13 @@ final class ConfigurationPages {
         // A text that set the drains would undo those that others make while it is being edited.
         removeKey(stored, "sites", "drain");
         removeKey(stored, "pools", "drained");
-        return editor(name, stored.text("revision"), name.isEmpty() && !isNew, isNew ? "" : yaml(stored, name), null);
+        return editor(
+                request,
+                name,
+                stored.text("revision"),
+                name.isEmpty() && !isNew,
+                isNew ? "" : yaml(stored, name),
+                null);
     }
 
     private static void removeKey(DataRow stored, String kind, String key) {
@@ -238,6 +258,7 @@ final class ConfigurationPages {
     /** Returns the editor with the text of a request. */
     static PageView editor(PageRequest request, @Nullable Banner problem) {
         return editor(
+                request,
                 request.parameter("name"),
                 request.parameter("base"),
                 request.parameter("prune").equals("true"),
@@ -245,14 +266,19 @@ final class ConfigurationPages {
                 problem);
     }
 
-    private static PageView editor(String name, String base, boolean isWhole, String text, @Nullable Banner problem) {
+    private static PageView editor(
+            PageRequest request, String name, String base, boolean isWhole, String text, @Nullable Banner problem) {
+        Configuration active = request.sources().configuration().get();
+        boolean hasPolicy = active != null && active.rollout() != null;
+        String deletions =
+                "Objects that you delete here are removed" + (hasPolicy ? ", except the rollout policy." : ".");
         var view = new PageView(isWhole ? "Edit the configuration" : name.isEmpty() ? "Add objects" : "Edit " + name)
-                .subtitle("Based on revision " + base + ". "
-                        + (isWhole ? "Objects that you delete here are removed." : "Other objects stay as they are."));
+                .subtitle(
+                        "Based on revision " + base + ". " + (isWhole ? deletions : "Other objects stay as they are."));
         if (problem != null) {
             view.add(problem);
         }
-        return view.add(InputForm.post("")
+        InputForm form = InputForm.post("")
                 .hidden("action", ConsoleAction.APPLY.word())
                 .hidden("name", name)
                 .hidden("base", base)
@@ -260,8 +286,10 @@ final class ConfigurationPages {
                 .add(
                         Field.required("text", "YAML", "pools:\n  api: { endpoints: [\"10.0.1.10:9000\"] }")
                                 .as(InputForm.Kind.EDITOR),
-                        text)
-                .submit("Validate and review", "confirm")
-                .link("Cancel", Href.to("objects")));
+                        text);
+        if (hasPolicy) {
+            STAGING.forEach(field -> form.add(field, request.parameter(field.name())));
+        }
+        return view.add(form.submit("Validate and review", "confirm").link("Cancel", Href.to("objects")));
     }
 }

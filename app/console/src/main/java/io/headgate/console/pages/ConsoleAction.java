@@ -41,7 +41,7 @@ enum ConsoleAction {
     ROLL_BACK(
             "Roll back",
             "Roll back to revision %s",
-            "A new revision restores everything but drains, which stay as they are.",
+            "A new revision restores everything but drains, on all nodes at once. A running rollout is aborted.",
             "/v1/rollback",
             List.of("revision")),
     APPLY(
@@ -50,6 +50,26 @@ enum ConsoleAction {
             "The configuration is valid. Nothing has been changed yet.",
             "/v1/apply",
             List.of()),
+    PAUSE_ROLLOUT(
+            "Pause",
+            "Pause rollout %s",
+            "The rollout stays in its current stage. Its gates still roll it back.",
+            "/v1/rollout/pause",
+            List.of("number")),
+    PROMOTE_ROLLOUT(
+            "Promote",
+            "Promote rollout %s",
+            "A paused rollout resumes. Otherwise the rest of its current stage is skipped.",
+            "/v1/rollout/promote",
+            List.of("number"),
+            Field.optional("full", "Skip all remaining stages, and give the change to every node now", "")
+                    .as(InputForm.Kind.CONSENT)),
+    ABORT_ROLLOUT(
+            "Abort",
+            "Abort rollout %s",
+            "All nodes return to the stable revision, and the change is discarded.",
+            "/v1/rollout/abort",
+            List.of("number")),
     REMOVE_NODE(
             "Remove",
             "Remove node %s",
@@ -193,6 +213,7 @@ enum ConsoleAction {
             case DRAIN_SITE, RESTORE_SITE, REMOVE_NODE -> Href.to("overview");
             case DRAIN_ENDPOINT, RESTORE_ENDPOINT -> Href.to("pool", request.parameter("pool"));
             case ROLL_BACK, APPLY -> Href.to("configuration");
+            case PAUSE_ROLLOUT, PROMOTE_ROLLOUT, ABORT_ROLLOUT -> Href.to("rollout");
             case BAN, UNBAN -> Href.to("limit", request.parameter("limit"));
             case SCALE, RELEASE, RESUME_SCALING -> Href.to("scaling", request.parameter("pool"));
             case RENEW -> Href.to("certificates");

@@ -24,6 +24,7 @@ public enum ConsolePage {
     EXPLAIN(TRAFFIC, Mode.STATIC, ExplainPage::render),
     CONFIGURATION(Mode.LIVE, ConfigurationPages::history),
     OBJECTS(CONFIGURATION, Mode.LIVE, ConfigurationPages::objects),
+    ROLLOUT(CONFIGURATION, Mode.LIVE, RolloutPage::render),
     OBJECT(CONFIGURATION, Mode.STATIC, ConfigurationPages::object),
     REVISION(CONFIGURATION, Mode.STATIC, ConfigurationPages::revision),
     EDIT(CONFIGURATION, Mode.STATIC, ConfigurationPages::edit),

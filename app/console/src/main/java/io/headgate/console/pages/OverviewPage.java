@@ -64,9 +64,9 @@ final class OverviewPage {
 
         Configuration configuration = fleet.configuration();
         var view = new PageView("Overview")
-                .subtitle(configuration == null ? "This node has no configuration yet." : configuration.summary())
-                .add(figures(fleet, traffic, absent, store))
-                .add(attention(request, fleet, absent, store));
+                .subtitle(configuration == null ? "This node has no configuration yet." : configuration.summary());
+        RolloutPage.addNotice(request, fleet, view);
+        view.add(figures(fleet, traffic, absent, store)).add(attention(request, fleet, absent, store));
         if (traffic != null) {
             view.add(charts(request, traffic));
         }
@@ -127,6 +127,7 @@ final class OverviewPage {
                         Href.to("events").with("q", node.node()),
                         RunbookSection.NODE_LOST)));
         items.addAll(DrillPages.attention(request));
+        items.addAll(RolloutPage.attention(request, fleet));
         items.addAll(DeliveryPages.attention(request, fleet));
         int total = items.size() + fleet.attention().size();
         if (total == 0) {

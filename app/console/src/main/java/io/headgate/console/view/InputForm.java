@@ -17,7 +17,7 @@ public final class InputForm implements PageBlock {
         LINES,
         /** A document, such as YAML. */
         EDITOR,
-        /** A confirmation that must be ticked, and then has the value {@code true}. */
+        /** A checkbox for a risky choice, which has the value {@code true} if it is ticked. */
         CONSENT,
         HIDDEN
     }
@@ -58,6 +58,10 @@ public final class InputForm implements PageBlock {
 
         boolean isConsent() {
             return field.kind == Kind.CONSENT;
+        }
+
+        boolean isTicked() {
+            return content.equals("true");
         }
 
         boolean isHidden() {
