@@ -66,15 +66,18 @@ final class SandboxProxy {
 
     /**
      * Adapts the configuration. The sandbox has only the target site, no store from which to learn of a promotion, and
-     * no outbound proxy.
+     * no outbound proxy. A rollout policy would put the rehearsal's drains on probation.
      */
     static String forSandbox(ProxyConfigSnapshot snapshot, String site) {
         Map<String, Map<String, String>> dataStores = snapshot.dataStoresAt(site);
-        if (dataStores.isEmpty() && snapshot.configuration().outboundProxy() == null) {
+        if (dataStores.isEmpty()
+                && snapshot.configuration().outboundProxy() == null
+                && snapshot.configuration().rollout() == null) {
             return snapshot.text();
         }
         var objects = new TreeMap<>(ConfigFiles.objects(NAME, snapshot.text()));
         objects.remove(ConfigObjectId.parse(OutboundProxyConfig.KEY));
+        objects.remove(ConfigObjectId.ROLLOUT);
         objects.putAll(ConfigFiles.objects(NAME, Json.line(Map.of("data-stores", dataStores))));
         return ConfigObjects.text(ConfigObjects.join(SourcePosition.wholeFile(NAME), objects)) + "\n";
     }

@@ -41,6 +41,19 @@ class SandboxProxyTest {
         assertThat(adapted.pools()).extracting(PoolConfig::name).containsExactly("db");
     }
 
+    @Test
+    void theSandboxHasNoRolloutPolicy() {
+        String text = """
+                sites: { east: {}, west: {} }
+                rollout: {}
+                listeners: { db: { bind: "127.0.0.1:6432", protocol: tcp, pool: db } }
+                pools: { db: { endpoints: { west: ["10.1.1.20:5432"] } } }
+                """;
+        var snapshot = new ProxyConfigSnapshot(parse(text), text, Path.of("/"), /* revision= */ 0);
+
+        assertThat(parse(SandboxProxy.forSandbox(snapshot, "west")).rollout()).isNull();
+    }
+
     @ParameterizedTest
     @CsvSource({
         "applications, 10.0.1.20:5432, '', true",
