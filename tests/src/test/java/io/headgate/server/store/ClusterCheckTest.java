@@ -135,6 +135,7 @@ final class ClusterCheckTest {
                             "passed sealing-keys",
                             "passed versions",
                             "passed revision",
+                            "passed rollout-policy",
                             "passed clocks",
                             "passed certificate-files");
             assertThat(words(run("status --admin 127.0.0.1:" + admin)))

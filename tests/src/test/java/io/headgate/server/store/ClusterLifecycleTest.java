@@ -278,7 +278,7 @@ final class ClusterLifecycleTest {
                   - { respond: { body: %s } }
             """.formatted(
                         FreePorts.next(), echo.getAddress().getPort(), body));
-        succeed(operate("apply " + file + " --wait 0"));
+        succeed(operate("apply " + file + " --emergency --wait 0"));
     }
 
     private HttpResponse<String> request(String node, String path) throws IOException, InterruptedException {

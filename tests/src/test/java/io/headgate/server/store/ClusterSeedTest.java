@@ -199,11 +199,12 @@ final class ClusterSeedTest {
                 hosts: { "*": { routes: [{ auth: staff, respond: { body: private } }] } }
                 """.formatted(web));
 
-        assertThat(init("")).contains("revision 1", "carries users");
+        assertThat(init("")).contains("revision 1", "carries users", "has a rollout policy");
 
         Files.delete(users);
         start("m1");
         assertPassword(web);
+        assertThat(succeed("get rollout" + operator())).contains("rollout:");
     }
 
     @Test
@@ -279,7 +280,7 @@ final class ClusterSeedTest {
         assertThat(data("m1")).isEmptyDirectory();
         String restore = " --restore " + backup + " --sealing-keys " + keys;
         String printed = init(restore);
-        assertThat(printed).doesNotContain("will reject");
+        assertThat(printed).doesNotContain("will reject", "rollout policy");
         assertThat(succeed(initLine(restore))).contains("already in a cluster");
         start("m1");
         assertThat(succeed("cluster list" + operator())).doesNotContain("m2 ");
@@ -403,7 +404,7 @@ final class ClusterSeedTest {
         before.await("ready: ");
         before.close();
 
-        init("");
+        assertThat(init("")).contains("has no rollout policy");
 
         assertThat(file).content().contains("max-txn-ops: 500", users.toString());
         start("m1");

@@ -14,6 +14,8 @@ import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.etcd.EtcdRequestLimits;
 import io.headgate.etcd.EtcdServerSettings;
+import io.headgate.fleet.config.ConfigRepository;
+import io.headgate.fleet.config.ConfigRevision;
 import io.headgate.fleet.secrets.SealingKeys;
 import io.headgate.member.MemberSelector;
 import io.headgate.member.MemberSettings;
@@ -28,6 +30,9 @@ import io.headgate.member.enrolment.JoinToken;
 import io.headgate.member.enrolment.MachineCredentials;
 import io.headgate.member.enrolment.MachineRole;
 import io.headgate.replica.HistoryRetention;
+import io.headgate.rollout.submit.ChangeSubmitter;
+import io.headgate.store.MemberStore;
+import io.headgate.store.Store;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -48,11 +53,13 @@ import picocli.CommandLine.Spec;
 /** {@code headgate cluster init}: makes a machine the first member of a cluster. */
 @Command(
         name = "init",
-        description = "Create a cluster with this machine as its first member: a CA, a sealing key, a node file and a"
-                + " context for your commands. If --file is that of a stopped single node, the cluster takes over its"
+        description = "Create a cluster with this machine as its first member: a CA, a sealing key, a node file, a"
+                + " rollout policy and a context for your commands."
+                + " If --file is that of a stopped single node, the cluster takes over its"
                 + " configuration and state. Prints the command with which two more members join. Can be repeated.",
         mixinStandardHelpOptions = true)
 final class ClusterInitCommand implements Callable<Integer> {
+    private static final Duration STORE_TIMEOUT = Duration.ofSeconds(30);
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -141,7 +148,7 @@ final class ClusterInitCommand implements Callable<Integer> {
                 seeded.stage(peer);
             }
             EnrolledMachine founder = options.machine(options.name(), MachineRole.MEMBER, address, node);
-            JoinToken token =
+            Founding founding =
                     found(founder, context, seeded == null ? options.data().resolve("store") : seeded.stagedStore());
             contextInstaller.add(context);
             String report = "";
@@ -150,10 +157,11 @@ final class ClusterInitCommand implements Callable<Integer> {
             } else {
                 report = String.join("\n", seeded.commit(founder)) + "\n";
             }
-            return report + "Wrote " + options.file() + " and " + contextInstaller + ".\nKeep a copy of "
+            return report + founding.policy() + "Wrote " + options.file() + " and " + contextInstaller
+                    + ".\nKeep a copy of "
                     + node.sealingKeys() + ".\nStart the node with:\n  " + options.startCommand()
                     + "\nWithin an hour, up to two more members can then join with:\n  "
-                    + ClusterCommand.joinCommand(founder.endpoint(), token) + "\n";
+                    + ClusterCommand.joinCommand(founder.endpoint(), founding.token()) + "\n";
         }
     }
 
@@ -192,8 +200,16 @@ final class ClusterInitCommand implements Callable<Integer> {
         return seed;
     }
 
-    /** Creates the CA and the credentials of the member and its operator, and returns a token for further members. */
-    private JoinToken found(EnrolledMachine founder, MachineCredentials context, Path store)
+    /**
+     * The result of founding a cluster.
+     *
+     * @param token admits further members
+     * @param policy the line about its rollout policy; empty for a restored cluster
+     */
+    private record Founding(JoinToken token, String policy) {}
+
+    /** Creates the CA, the credentials of the member and its operator, and the rollout policy. */
+    private Founding found(EnrolledMachine founder, MachineCredentials context, Path store)
             throws IOException, GeneralSecurityException, InterruptedException {
         MachineCredentials node = options.credentials();
         EnrolledMachine operator = options.machine(options.name() + "-admin", MachineRole.CLIENT, "", context);
@@ -205,14 +221,31 @@ final class ClusterInitCommand implements Callable<Integer> {
             // The member has elected itself, and then has a format with users and roles.
             long _ = StagedStore.await(member.member().readIndex());
             StagedStore.await(member.member().requireEventFormat());
+            String policy = backup == null ? requestPolicy(member) : "";
             ClusterAuthority authority =
                     Objects.requireNonNull(member.enrolment()).authority();
             node.install(authority.found(founder, lifetime));
             context.install(authority.enrol(operator));
-            return authority.createToken(
+            JoinToken token = authority.createToken(
                     new EnrolmentCall.CreateToken(
                             MachineRole.MEMBER, ClusterCommand.TOKEN_TTL.toSeconds(), /* uses= */ 2),
                     operator.name());
+            return new Founding(token, policy);
+        }
+    }
+
+    /** Makes a first revision that is yet to come include a rollout policy, and returns the line for the operator. */
+    private static String requestPolicy(StoreMember member) {
+        try (Store store = new MemberStore(member.member(), STORE_TIMEOUT)) {
+            var repository = new ConfigRepository(store);
+            ConfigRevision newest = repository.newest();
+            if (newest.number() == 0) {
+                repository.requestRolloutPolicy();
+            } else if (!ChangeSubmitter.hasPolicy(newest)) {
+                return "The configuration has no rollout policy. To stage its changes, add rollout: {} to it.\n";
+            }
+            return "The cluster has a rollout policy: headgate apply stages each change after revision 1, and rolls a"
+                    + " harmful one back.\n";
         }
     }
 

@@ -13,6 +13,7 @@ import io.headgate.fleet.membership.RolloutStatus;
 import io.headgate.fleet.membership.ServingState;
 import io.headgate.member.enrolment.ClusterInventory.MachineItem;
 import io.headgate.member.enrolment.MachineRole;
+import io.headgate.rollout.submit.ChangeSubmitter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -20,7 +21,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Checks that the nodes run and serve the newest revision, and that two sites serve each DNS zone. Sans-I/O. */
+/**
+ * Checks that the nodes run and serve the newest revision, that changes are staged, and that two sites serve each DNS
+ * zone. Sans-I/O.
+ */
 final class NodeRules {
     private NodeRules() {}
 
@@ -29,6 +33,7 @@ final class NodeRules {
         return Stream.of(
                         nodes.check("nodes", "nodes", known -> presence(cluster, known)),
                         nodes.check("revision", "nodes", NodeRules::revision),
+                        nodes.check("rollout-policy", "rollout", NodeRules::rolloutPolicy),
                         nodes.check(
                                 "dns", "dns", known -> cluster.served().check("dns", "dns", all -> dns(all, known))))
                 .flatMap(List::stream)
@@ -90,6 +95,21 @@ final class NodeRules {
             }
         }
         return orPassed(found, "revision", "nodes", "every running node serves revision " + newest);
+    }
+
+    private static List<ClusterFinding> rolloutPolicy(Nodes nodes) {
+        if (nodes.newest().number() == 0) {
+            return List.of(unknown(
+                    "rollout-policy", "rollout", "not checked: the store has no configuration", "run headgate apply"));
+        }
+        return List.of(
+                ChangeSubmitter.hasPolicy(nodes.newest())
+                        ? passed("rollout-policy", "rollout", "changes are rolled out in stages")
+                        : warning(
+                                "rollout-policy",
+                                "rollout",
+                                "there is no policy, so a bad change reaches every node at once",
+                                "add rollout: {} to the configuration, and apply it"));
     }
 
     private static List<ClusterFinding> dns(Served served, Nodes nodes) {

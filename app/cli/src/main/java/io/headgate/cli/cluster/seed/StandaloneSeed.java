@@ -214,7 +214,9 @@ public final class StandaloneSeed implements ClusterSeed {
         byte[] fingerprintKey = Sha256.of(SealingKeys.generate());
         var request = new ConfigEditor.EditRequest(
                 ConfigObjects.split(shared), Set.of(), /* isWhole= */ true, /* base= */ null, /* force= */ false);
-        new ConfigEditor(new ConfigRepository(store), ConfigFiles.elsewhere(NodeContext.directoryOf(file)))
+        var repository = new ConfigRepository(store);
+        repository.requestRolloutPolicy();
+        new ConfigEditor(repository, ConfigFiles.elsewhere(NodeContext.directoryOf(file)))
                 .apply(
                         request.carrying(() -> fingerprintKey),
                         ConfigCommit.signed("converted from " + file.getFileName()));

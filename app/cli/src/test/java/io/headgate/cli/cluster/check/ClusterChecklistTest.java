@@ -39,8 +39,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class ClusterChecklistTest {
     private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
-    private static final ConfigRevision NEWEST = new ConfigRevision(7, "id", NOW.toString(), "me", "", new TreeMap<>());
 
+    private final TreeMap<String, ConfigRevision.ObjectRef> objects = new TreeMap<>();
     private final List<StoreMemberView> members = new ArrayList<>();
     private final Map<String, String> sites = new TreeMap<>();
     private final List<NodeAnswer> running = new ArrayList<>();
@@ -110,7 +110,7 @@ final class ClusterChecklistTest {
                 members,
                 sites,
                 inventory,
-                read(new Nodes(NEWEST, running, absent)),
+                read(new Nodes(new ConfigRevision(7, "id", NOW.toString(), "me", "", objects), running, absent)),
                 read(served),
                 read(certificates),
                 read(backups));
@@ -341,6 +341,15 @@ final class ClusterChecklistTest {
         members("e1");
 
         assertThat(results("clocks")).isEqualTo(expected);
+    }
+
+    @Test
+    void aFleetWithoutARolloutPolicyIsWarned() {
+        members("e1");
+        assertThat(results("rollout-policy")).isEqualTo("rollout:warning");
+
+        objects.put("rollout", new ConfigRevision.ObjectRef(7, "batch"));
+        assertThat(results("rollout-policy")).isEqualTo("rollout:passed");
     }
 
     @Test
