@@ -38,8 +38,10 @@ record OneNodeFleet(HeadgateBuild build, ServerProcess server, Path directory, i
                   cluster: { edge: "http://127.0.0.1:%3$d" }
                 """.formatted(
                         ports.get(0), ports.get(1), ports.get(2)));
-        ServerLaunch launch = build.launch(file).with(List.of("--data", directory.resolve("data").toString()));
-        var server = ServerProcess.start(build.name(), launch.onCore(ProxyTestbed.SUBJECT_CORE), directory.resolve("log"));
+        ServerLaunch launch = build.launch(file)
+                .with(List.of("--data", directory.resolve("data").toString()));
+        var server =
+                ServerProcess.start(build.name(), launch.onCore(ProxyTestbed.SUBJECT_CORE), directory.resolve("log"));
         return new OneNodeFleet(build, server, directory, ports.get(3), ports.get(1));
     }
 

@@ -1,11 +1,13 @@
 package io.headgate.server.reference;
 
 import io.headgate.failover.postgres.PostgresPair;
+import io.headgate.server.testing.RunningStore;
 import io.headgate.server.torture.StorePrograms;
 import io.headgate.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -243,14 +245,12 @@ final class ReferenceDeployment {
         return exitCode(command, begin("office", command)) == 0;
     }
 
-    /** The exit code of a command, and what it printed. */
-    record Result(int exitCode, String output) {}
-
-    /** Runs a shell command at the office, which may fail. */
-    Result attempt(String command) throws IOException, InterruptedException {
-        int start = Files.readString(log("commands")).length();
-        int exitCode = exitCode(command, begin("office", command));
-        return new Result(exitCode, Files.readString(log("commands")).substring(start));
+    /** Runs {@code headgate} at the office in this process, so that the start of a JVM does not compete with a load. */
+    RunningStore.Run headgate(String arguments) throws IOException {
+        String title = "%tT office$ headgate %s%n".formatted(LocalTime.now(ZoneOffset.UTC), arguments);
+        RunningStore.Run run = RunningStore.headgate((arguments + " --timeout 1m").split(" ", -1));
+        Files.writeString(log("commands"), title + run.out() + run.err(), StandardOpenOption.APPEND);
+        return run;
     }
 
     Process begin(String machine, String command) throws IOException {

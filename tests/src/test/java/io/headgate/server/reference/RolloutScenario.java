@@ -2,10 +2,11 @@ package io.headgate.server.reference;
 
 import static io.headgate.server.reference.ReferenceDeployment.progress;
 
-import io.headgate.server.reference.ReferenceDeployment.Result;
 import io.headgate.server.reference.WebsiteVisitors.Failure;
+import io.headgate.server.testing.RunningStore.Run;
 import io.headgate.testkit.StubBackend;
 import io.headgate.testkit.StubBackend.Reply;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +51,7 @@ final class RolloutScenario {
         progress("adding the website");
         startBackends();
         deployment.run("office", "website-files && cp ../bin/www.yaml .");
-        deployment.run("office", "headgate apply www.yaml --carry --emergency --wait 1m --timeout 1m");
+        commit("apply www.yaml --carry --emergency");
         var visitors = new WebsiteVisitors(Path.of("public-ca.pem"), logs.resolve("visitors.log"));
         visitors.start();
         long startNanos = System.nanoTime();
@@ -82,6 +83,13 @@ final class RolloutScenario {
                 request -> request.path().equals("/healthz") ? Reply.of(200) : handler.handle(request));
     }
 
+    private void commit(String arguments) throws IOException {
+        Run run = deployment.headgate(arguments + " --wait 1m");
+        if (run.exitCode() != 0) {
+            throw new AssertionError("headgate " + arguments + " failed: " + run.err());
+        }
+    }
+
     private void awaitService(WebsiteVisitors visitors) throws Exception {
         long sinceNanos = System.nanoTime();
         deployment.await(
@@ -92,43 +100,44 @@ final class RolloutScenario {
 
     private void test(WebsiteChange change, WebsiteVisitors visitors) throws Exception {
         Files.writeString(Path.of(change + ".yaml"), change.applyTo(Files.readString(Path.of("www.yaml"))));
-        String command = "headgate apply " + change + ".yaml --carry --timeout 1m";
+        String command = "apply " + change + ".yaml --carry";
         var _ = visitors.takeFailures();
         long startNanos = System.nanoTime();
-        Result result = deployment.attempt(command + change.options());
+        Run result = deployment.headgate(command + change.options());
         Duration applying = Duration.ofNanos(System.nanoTime() - startNanos);
-        Matcher promoted = PROMOTED.matcher(result.output());
+        Matcher promoted = PROMOTED.matcher(result.err());
         if (promoted.find()) {
             long base = Long.parseLong(promoted.group(1)) - 1;
-            deployment.run("office", "headgate rollback " + base + " --wait 1m --timeout 1m");
+            commit("rollback " + base);
         }
         awaitService(visitors);
         List<Failure> failures = visitors.takeFailures().stream()
                 .filter(failure -> !change.removes(failure.target()))
                 .toList();
         String outcome = outcome(result);
-        if (outcome.equals(STOPPED) && !deployment.succeeds(command + " --emergency --dry-run")) {
+        if (outcome.equals(STOPPED)
+                && deployment.headgate(command + " --emergency --dry-run").exitCode() != 0) {
             outcome = "invalid";
         }
         judge(change, outcome, failures);
         addRow(change, outcome, failures, applying, gate(result));
     }
 
-    private static String outcome(Result result) {
-        Matcher rolledBack = ROLLED_BACK.matcher(result.output());
+    private static String outcome(Run result) {
+        Matcher rolledBack = ROLLED_BACK.matcher(result.err());
         if (result.exitCode() == 1 && rolledBack.find()) {
             return rolledBack.group();
         }
         if (result.exitCode() == 0) {
-            return PROMOTED.matcher(result.output()).find() ? "promoted" : "applied directly";
+            return PROMOTED.matcher(result.err()).find() ? "promoted" : "applied directly";
         }
-        return result.exitCode() == 1 && !result.output().contains("measuring the baseline")
+        return result.exitCode() == 1 && !result.err().contains("measuring the baseline")
                 ? STOPPED
                 : "exit code " + result.exitCode();
     }
 
-    private static String gate(Result result) {
-        return GATE.matcher(result.output())
+    private static String gate(Run result) {
+        return GATE.matcher(result.err())
                 .results()
                 .map(match -> match.group(1))
                 .findFirst()

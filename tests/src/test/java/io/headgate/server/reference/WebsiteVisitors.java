@@ -29,12 +29,12 @@ import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients of www.yaml that send 100 requests and 20 DNS queries a second to each site's node. They verify TLS, never
- * retry, and start a new TLS session every ten requests. Thread-safe.
+ * Clients of www.yaml that send 100 requests a second to east, 30 to west, and 20 DNS queries to each. They verify TLS,
+ * never retry, and start a new TLS session every ten requests. Thread-safe.
  */
 final class WebsiteVisitors {
     private static final String HOST = "www.example.com";
-    private static final int VISITORS_PER_SITE = 10;
+    private static final Map<String, Integer> VISITORS = Map.of("east", 10, "west", 3);
     private static final int PERIOD_MILLIS = 100;
     private static final int TIMEOUT_MILLIS = 10_000;
 
@@ -65,12 +65,13 @@ final class WebsiteVisitors {
 
     /** Starts the clients, which run until the process exits. */
     void start() {
-        for (String site : ReferenceDeployment.SITES) {
-            for (int i = 0; i < VISITORS_PER_SITE; i++) {
-                repeat(i * PERIOD_MILLIS * (VISITORS_PER_SITE + 1) / VISITORS_PER_SITE, new Visitor(site)::request);
+        VISITORS.forEach((site, count) -> {
+            for (int i = 0; i < count; i++) {
+                // The delays spread both the requests and the handshakes.
+                repeat(i * PERIOD_MILLIS * (VISIT.size() + 1) / count, new Visitor(site)::request);
             }
             NAMES.forEach((name, address) -> repeat(0, () -> query(site, name, address)));
-        }
+        });
     }
 
     /** Unlike a scheduled executor, it does not catch up after a stall with a burst. */
