@@ -232,7 +232,7 @@ final class RolloutNode implements Node<ClusterMessage> {
         Rollout rollout = participant.latest();
         if (rollout != null && rollout.running() && active != null) {
             if (sampled.equals(rollout.id())) {
-                participant.add(sampled, sample(active), TICK.toSeconds());
+                participant.add(sampled, sample(active), (double) TICK.toSeconds());
             } else if (slot.active() == null) {
                 sampled = rollout.id();
             }
