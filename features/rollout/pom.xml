@@ -13,6 +13,7 @@
   <name>Headgate: staged rollouts</name>
 
   <dependencies>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-admin</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-balance</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-base</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-component</artifactId></dependency>
@@ -23,6 +24,7 @@
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-proxy</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-store</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-telemetry</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-testkit</artifactId><scope>test</scope></dependency>

@@ -42,6 +42,7 @@ import io.headgate.ratelimit.node.RateLimitComponent;
 import io.headgate.rollout.analysis.NodeCounters;
 import io.headgate.rollout.node.ImpactComponent;
 import io.headgate.rollout.node.RolloutComponent;
+import io.headgate.rollout.split.CanaryComponent;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
@@ -111,6 +112,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             components.add(new RateLimitComponent(context, quotas.admin()));
             var delivery = components.add(new DeliveryComponent(context));
             components.add(new StatsComponent(proxy));
+            components.add(new CanaryComponent(context));
             kernel = components.add(new KernelListeners(context.file(), proxy.health(), events));
             tables = components.add(new NodeTables(context, this::admin, delivery::tables));
             var sqlProblems = new SqlProblems(

@@ -236,7 +236,8 @@ final class SchemaTest {
     }
 
     private static String withoutPlaces(Configuration configuration) {
-        return configuration.toString().replaceAll("front\\.yaml:[0-9]+:[0-9]+", "");
+        // The definition of a canary is a hash of its pool as it is written.
+        return configuration.toString().replaceAll("front\\.yaml:[0-9]+:[0-9]+|definition=\\w+", "");
     }
 
     private static @Nullable JsonNode defaultOf(KeyPositions.Place place) {

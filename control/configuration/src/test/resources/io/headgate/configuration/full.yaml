@@ -180,8 +180,9 @@ hosts:
             subject: "CN=billing,O=Example"
             issuer: { exact: CN=Example clients }
             san: ["DNS:billing.example.com", { regex: "URI:spiffe://example/.*" }]
-        split: { api: 90, api-next: 10 }
+        split: { api: 100, api-next: 0 }
         persistence: { cookie: release, ttl: 24h }
+        canary: { pool: api-next, steps: [10%, 50%], bake: 5m, ignore: [latency] }
         limits: [per-key, logins]
         cost: 2
         priority: { header: x-priority, from: ["10.0.0.0/8"], otherwise: high }

@@ -52,8 +52,10 @@ public final class StandaloneControllerHost implements AutoCloseable {
     private final String name;
     private final @Nullable String site;
     private final List<? extends SingletonController<?>> controllers;
-    private final KeyRange savedKeys;
-    private final Path file;
+
+    /** Null if nothing is saved. */
+    private final @Nullable SavedState saved;
+
     private final EphemeralMember member = new EphemeralMember();
     private final MemberStore store = new MemberStore(member, TIMEOUT);
     private final TaskSupervisor tasks;
@@ -65,6 +67,8 @@ public final class StandaloneControllerHost implements AutoCloseable {
 
     /** The format of the state file: values by store key. */
     private record StateFile(SortedMap<String, String> values) {}
+
+    private record SavedState(KeyRange keys, Path file) {}
 
     /**
      * Starts the thread, which restores the saved state and runs the controllers.
@@ -79,11 +83,25 @@ public final class StandaloneControllerHost implements AutoCloseable {
             KeyRange savedKeys,
             Path file,
             TaskSupervisor tasks) {
+        this(name, site, controllers, new SavedState(savedKeys, file), tasks);
+    }
+
+    /** Starts the thread for controllers that save their own state. */
+    public StandaloneControllerHost(
+            String name, List<? extends SingletonController<?>> controllers, TaskSupervisor tasks) {
+        this(name, /* site= */ null, controllers, /* saved= */ null, tasks);
+    }
+
+    private StandaloneControllerHost(
+            String name,
+            @Nullable String site,
+            List<? extends SingletonController<?>> controllers,
+            @Nullable SavedState saved,
+            TaskSupervisor tasks) {
         this.name = name;
         this.site = site;
         this.controllers = List.copyOf(controllers);
-        this.savedKeys = savedKeys;
-        this.file = file;
+        this.saved = saved;
         this.tasks = tasks;
         task = tasks.platformTask("controllers", new Polls());
         task.wake();
@@ -142,7 +160,7 @@ public final class StandaloneControllerHost implements AutoCloseable {
     }
 
     private void restore() {
-        inFile = read(file);
+        inFile = saved == null ? inFile : read(saved.file);
         inFile.forEach((key, value) -> store.put(Bytes.of(key), Bytes.of(value)));
     }
 
@@ -161,12 +179,13 @@ public final class StandaloneControllerHost implements AutoCloseable {
 
     private void save(boolean isLast) {
         Instant now = Instant.now();
-        if (!isLast && now.isBefore(written.plus(SAVE_INTERVAL))) {
+        if (saved == null || (!isLast && now.isBefore(written.plus(SAVE_INTERVAL)))) {
             return;
         }
+        Path file = saved.file;
         SortedMap<String, String> values = new TreeMap<>();
         long bytes = 0;
-        for (KeyValue found : store.range(savedKeys, 0)) {
+        for (KeyValue found : store.range(saved.keys, 0)) {
             if (found.lease() == 0) {
                 values.put(found.key().text(), found.value().text());
                 bytes += found.value().size();

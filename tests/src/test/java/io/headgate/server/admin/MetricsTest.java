@@ -108,6 +108,7 @@ final class MetricsTest {
               - { name: dropped, match: { path: /dropped }, drop: true }
               - { name: stats, match: { path: /stats }, stats: nginx }
               - { name: php, match: { path: /php }, pool: php, cgi: { root: /nonexistent } }
+              - { name: next, match: { path: /next }, split: { api: 1, old: 0 }, canary: old }
               - { name: all, pool: api, limits: [all, live, monthly] }
         topics: { orders: {} }
         data-stores: { orders: { initial-writer: east } }

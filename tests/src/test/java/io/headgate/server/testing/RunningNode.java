@@ -131,7 +131,9 @@ public final class RunningNode implements AutoCloseable {
                 written.delivery(),
                 written.listeners().stream().map(RunningNode::onAnyPort).toList(),
                 written.hosts(),
-                written.pools());
+                written.pools(),
+                written.rollout(),
+                written.canaries());
         node.apply(configuration, compiler.compile(configuration, revision + 1));
         revision++;
         return configuration;
@@ -163,6 +165,11 @@ public final class RunningNode implements AutoCloseable {
     /** Appends a component to the node's list. */
     public void add(NodeComponent component) {
         node.components().add(component);
+    }
+
+    /** Runs the periodic work of all components, which a real node does twice per second. */
+    public void maintain() {
+        node.components().forEach(NodeComponent::maintain);
     }
 
     /** Makes the node keep global limits as a member of a fleet does. Call it before the first configuration. */

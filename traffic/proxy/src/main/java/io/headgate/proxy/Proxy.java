@@ -20,6 +20,7 @@ import io.headgate.proxy.l4.UdpSessionHandover;
 import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.route.Listener;
 import io.headgate.proxy.route.ProxySnapshot;
+import io.headgate.proxy.stats.CanaryRouteStats;
 import io.headgate.proxy.stats.ConnectionActivity;
 import io.headgate.proxy.stats.ProxyEvent;
 import io.headgate.proxy.stats.ProxyStats;
@@ -403,6 +404,29 @@ public final class Proxy implements AutoCloseable {
     /** Returns the last argument of {@link #followWriters}. */
     public Map<String, String> recordedWriters() {
         return recordedWriters;
+    }
+
+    /**
+     * Sets the share of each backend canary, {@code 0..100}, on all splits that have its pool as their canary. An
+     * absent one gets no clients. Any thread except an event loop may call this, also before the first snapshot.
+     */
+    public void steerCanaries(Map<String, Integer> percentByPool) {
+        Map<String, Integer> percents = Map.copyOf(percentByPool);
+        onEachWorker(worker -> worker.canaries().steer(percents));
+    }
+
+    /** Returns what the routes with a canary have counted since the last call. Any thread except an event loop. */
+    public Map<CanaryRouteStats.Key, CanaryRouteStats> takeCanaryStats() {
+        Map<CanaryRouteStats.Key, CanaryRouteStats> total = new HashMap<>();
+        onEachWorker(worker -> worker.canaries().moveTo(total));
+        return total;
+    }
+
+    /** Returns the state of each pool's balancer, without the cost of {@link #stats}. */
+    public Map<String, ProxyStats.PoolView> poolViews() {
+        var total = new ProxyStats();
+        pools.addTo(total);
+        return total.pools();
     }
 
     /** Sends a request to a pool, on the next event loop in turn. Never blocks; any thread may call this. */

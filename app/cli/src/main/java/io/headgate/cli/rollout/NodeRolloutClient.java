@@ -20,7 +20,7 @@ record NodeRolloutClient(StoreClientOptions output, RolloutNodeOptions.Session n
     int status(boolean isWatching) throws IOException, InterruptedException {
         RolloutView view = node.find(PATH, RolloutView.class).orElse(null);
         if (view == null) {
-            output.print("no rollout has run yet\n", Map.of());
+            CanaryClient.printWith(output, "no rollout has run yet\n", Map.of(), CanaryClient.all(node));
             return CommandLine.ExitCode.OK;
         }
         String printed = "";
@@ -33,7 +33,7 @@ record NodeRolloutClient(StoreClientOptions output, RolloutNodeOptions.Session n
             view = node.find(PATH + "?number=" + view.number(), RolloutView.class)
                     .orElseThrow(() -> new IOException("the node no longer knows the rollout"));
         }
-        output.print(RolloutText.of(view), view);
+        CanaryClient.printWith(output, RolloutText.of(view), view, CanaryClient.all(node));
         return !isWatching || view.state().equals(RolloutResult.Kind.PROMOTED.toString())
                 ? CommandLine.ExitCode.OK
                 : CommandLine.ExitCode.SOFTWARE;

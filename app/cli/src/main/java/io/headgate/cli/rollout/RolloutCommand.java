@@ -3,6 +3,7 @@ package io.headgate.cli.rollout;
 import io.headgate.cli.ConfigCommit;
 import io.headgate.cli.StoreClientOptions;
 import io.headgate.rollout.control.RolloutActions;
+import io.headgate.rollout.split.CanaryAction;
 import io.headgate.rollout.state.Rollout;
 import io.headgate.rollout.state.RolloutRepository;
 import io.headgate.rollout.state.RolloutView;
@@ -11,26 +12,31 @@ import io.headgate.telemetry.DisplayText;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** {@code headgate rollout}: shows and directs a staged rollout. */
+/** {@code headgate rollout}: shows and directs a staged rollout or a backend canary. */
 @Command(
         name = "rollout",
-        description = "Show, pause, promote or abort the staged rollout that headgate apply has started.",
+        description = "Show, pause, promote or abort a staged rollout or a backend canary.",
         subcommands = {
             RolloutCommand.Status.class,
             RolloutCommand.Pause.class,
             RolloutCommand.Promote.class,
-            RolloutCommand.Abort.class
+            RolloutCommand.Abort.class,
+            RolloutCommand.Retry.class
         },
         mixinStandardHelpOptions = true)
 public final class RolloutCommand {
+    private static final String NAME = "The pool of a backend canary (default: the rollout of the configuration).";
+
     @Command(
             name = "status",
-            description = "Show the running or last rollout: its stages, its nodes and its evidence.",
+            description = "Show the running or last rollout with its evidence, and the backend canaries.",
             mixinStandardHelpOptions = true)
     static final class Status implements Callable<Integer> {
         @Mixin
@@ -39,6 +45,9 @@ public final class RolloutCommand {
         @Mixin
         private RolloutNodeOptions admin = new RolloutNodeOptions();
 
+        @Parameters(arity = "0..1", paramLabel = "NAME", description = NAME)
+        private @Nullable String canary;
+
         @Option(
                 names = "--watch",
                 description = "Follow the rollout to its end, and exit with 1 unless it is promoted.")
@@ -46,13 +55,16 @@ public final class RolloutCommand {
 
         @Override
         public Integer call() throws InterruptedException {
+            if (canary != null) {
+                return new CanaryClient(client, admin).status(canary, isWatching);
+            }
             if (admin.isGiven()) {
                 return admin.run(client, node -> new NodeRolloutClient(client, node).status(isWatching));
             }
             return client.withStore(store -> {
                 Rollout rollout = new RolloutRepository(store).latest().orElse(null);
                 if (rollout == null) {
-                    client.print("no rollout has run yet\n", Map.of());
+                    CanaryClient.printWith(client, "no rollout has run yet\n", Map.of(), CanaryClient.all(store));
                     return CommandLine.ExitCode.OK;
                 }
                 int exitCode = isWatching
@@ -61,7 +73,7 @@ public final class RolloutCommand {
                 RolloutView view = view(
                         store,
                         isWatching ? new RolloutRepository(store).latest().orElse(rollout) : rollout);
-                client.print(RolloutText.of(view), view);
+                CanaryClient.printWith(client, RolloutText.of(view), view, CanaryClient.all(store));
                 return exitCode;
             });
         }
@@ -78,8 +90,14 @@ public final class RolloutCommand {
         @Mixin
         private RolloutNodeOptions admin = new RolloutNodeOptions();
 
+        @Parameters(arity = "0..1", paramLabel = "NAME", description = NAME)
+        private @Nullable String canary;
+
         @Override
         public Integer call() throws InterruptedException {
+            if (canary != null) {
+                return new CanaryClient(client, admin).change(canary, CanaryAction.PAUSE);
+            }
             if (admin.isGiven()) {
                 return admin.run(client, node -> new NodeRolloutClient(client, node).change("pause"));
             }
@@ -98,11 +116,18 @@ public final class RolloutCommand {
         @Mixin
         private RolloutNodeOptions admin = new RolloutNodeOptions();
 
+        @Parameters(arity = "0..1", paramLabel = "NAME", description = NAME)
+        private @Nullable String canary;
+
         @Option(names = "--full", description = "Skip all remaining stages, and give the change to every node now.")
         private boolean isFull;
 
         @Override
         public Integer call() throws InterruptedException {
+            if (canary != null) {
+                return new CanaryClient(client, admin)
+                        .change(canary, isFull ? CanaryAction.PROMOTE_FULLY : CanaryAction.PROMOTE);
+            }
             if (admin.isGiven()) {
                 return admin.run(client, node -> new NodeRolloutClient(client, node).change("promote?full=" + isFull));
             }
@@ -127,8 +152,14 @@ public final class RolloutCommand {
         @Mixin
         private RolloutNodeOptions admin = new RolloutNodeOptions();
 
+        @Parameters(arity = "0..1", paramLabel = "NAME", description = NAME)
+        private @Nullable String canary;
+
         @Override
         public Integer call() throws InterruptedException {
+            if (canary != null) {
+                return new CanaryClient(client, admin).change(canary, CanaryAction.ABORT);
+            }
             if (admin.isGiven()) {
                 return admin.run(client, node -> new NodeRolloutClient(client, node).change("abort"));
             }
@@ -137,6 +168,26 @@ public final class RolloutCommand {
                 client.warn(new RolloutWatcher(client, store).awaitRevert(aborted));
                 return print(client, store, aborted);
             });
+        }
+    }
+
+    @Command(
+            name = "retry",
+            description = "Start a failed or aborted backend canary again, at its first step.",
+            mixinStandardHelpOptions = true)
+    static final class Retry implements Callable<Integer> {
+        @Mixin
+        private StoreClientOptions client = new StoreClientOptions();
+
+        @Mixin
+        private RolloutNodeOptions admin = new RolloutNodeOptions();
+
+        @Parameters(paramLabel = "NAME", description = "The pool of the backend canary.")
+        private String canary = "";
+
+        @Override
+        public Integer call() throws InterruptedException {
+            return new CanaryClient(client, admin).change(canary, CanaryAction.RETRY);
         }
     }
 

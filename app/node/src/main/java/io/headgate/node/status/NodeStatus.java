@@ -45,6 +45,7 @@ import io.headgate.ratelimit.envoy.RateLimitListenerRow;
 import io.headgate.ratelimit.quota.UsageRow;
 import io.headgate.ratelimit.share.ShareSyncRow;
 import io.headgate.rollout.node.RolloutRow;
+import io.headgate.rollout.split.CanaryRow;
 import io.headgate.telemetry.EventRow;
 import io.headgate.telemetry.MetricDescriptor;
 import io.headgate.telemetry.NodeEvent;
@@ -241,6 +242,7 @@ public record NodeStatus(
                             "Routes of every host, in configuration order.",
                             RouteRow.RELATION,
                             NodeStatus::routes),
+                    reportedRows("backendCanaries", "Backend canaries, in configuration order.", CanaryRow.RELATION),
                     rows("maps", "Lookup maps, in configuration order.", LookupMapRow.RELATION, LookupMapRow::of),
                     reportedRows("limits", "Rate limits, in configuration order.", RateLimitRow.RELATION),
                     reportedPart(

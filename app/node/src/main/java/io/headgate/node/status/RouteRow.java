@@ -121,10 +121,13 @@ record RouteRow(String host, RouteConfig config, boolean isTied, RouteStats coun
     private String action() {
         return switch (config.action()) {
             case ActionConfig.ToPool(var pool, var _) -> "pool " + pool;
-            case ActionConfig.Split(var pools, var _, var _, var _) ->
+            case ActionConfig.Split(var pools, var _, var _, var _, var canary) ->
                 "split "
                         + pools.stream()
-                                .map(share -> share.pool() + ":" + share.weight())
+                                .map(share -> share.pool()
+                                        + (canary == null
+                                                ? ":" + share.weight()
+                                                : share.pool().equals(canary) ? ":canary" : ""))
                                 .collect(Collectors.joining(" "));
             case ActionConfig.RedirectTo _ -> "redirect";
             case ActionConfig.ByFilter(var key) -> key;

@@ -22,7 +22,8 @@ final class SplitCompiler {
                 pools,
                 weights,
                 split.isSticky(),
-                persistence == null ? null : persistence(persistence, new RendezvousHash(pools, weights)));
+                persistence == null ? null : persistence(persistence, new RendezvousHash(pools, weights)),
+                split.canary());
     }
 
     private static SplitPersistence persistence(PersistenceConfig config, RendezvousHash pools) {

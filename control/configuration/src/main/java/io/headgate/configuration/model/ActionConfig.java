@@ -21,12 +21,15 @@ public sealed interface ActionConfig {
      *
      * @param isSticky whether a pool's persistence cookie selects that pool, unless its weight is 0. Has no YAML key.
      * @param persistence keeps a client in its pool; null: each request is assigned at random
+     * @param canary the pool whose share a backend canary sets at run time; null for none
      */
     record Split(
             List<WeightedPool> pools,
             Forwarding forwarding,
             boolean isSticky,
-            @Nullable PersistenceConfig persistence) implements ActionConfig {
+            @Nullable PersistenceConfig persistence,
+            @Nullable String canary)
+            implements ActionConfig {
         public Split {
             pools = List.copyOf(pools);
             if (pools.stream().allMatch(pool -> pool.weight() == 0)) {
@@ -39,7 +42,7 @@ public sealed interface ActionConfig {
         }
 
         public Split(List<WeightedPool> pools, Forwarding forwarding, boolean isSticky) {
-            this(pools, forwarding, isSticky, /* persistence= */ null);
+            this(pools, forwarding, isSticky, /* persistence= */ null, /* canary= */ null);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.headgate.configuration.model;
 
 import io.headgate.configuration.outbound.OutboundProxyConfig;
+import io.headgate.configuration.rollout.CanaryDeclaration;
 import io.headgate.configuration.rollout.RolloutPolicy;
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.SourcePosition;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param hosts no two with the same {@link HostConfig#id}, or with the same name on one listener
  * @param pools names are unique
  * @param rollout null if changes apply directly
+ * @param canaries those that the routes of {@code hosts} declare
  */
 public record Configuration(
         SourcePosition source,
@@ -46,7 +48,8 @@ public record Configuration(
         List<ListenerConfig> listeners,
         List<HostConfig> hosts,
         List<PoolConfig> pools,
-        @Nullable RolloutPolicy rollout) {
+        @Nullable RolloutPolicy rollout,
+        List<CanaryDeclaration> canaries) {
 
     public static final DurationBounds ANNOUNCE = new DurationBounds(Duration.ZERO, Duration.ofMinutes(10));
     public static final Duration DEFAULT_ANNOUNCE = Duration.ofSeconds(5);
@@ -58,12 +61,13 @@ public record Configuration(
         listeners = List.copyOf(listeners);
         hosts = List.copyOf(hosts);
         pools = List.copyOf(pools);
+        canaries = List.copyOf(canaries);
         ANNOUNCE.check("announce", announce);
         DRAIN.check("drain", drain);
         TUNNEL_DRAIN.check("tunnel-drain", tunnelDrain);
     }
 
-    /** Creates a configuration without a rollout policy. */
+    /** Creates a configuration without a rollout policy and canaries. */
     public Configuration(
             SourcePosition source,
             NamedObjects objects,
@@ -94,7 +98,8 @@ public record Configuration(
                 listeners,
                 hosts,
                 pools,
-                /* rollout= */ null);
+                /* rollout= */ null,
+                /* canaries= */ List.of());
     }
 
     /** The named sites; empty means one unnamed site. */
@@ -138,7 +143,8 @@ public record Configuration(
                 listeners,
                 hosts,
                 filled,
-                rollout);
+                rollout,
+                canaries);
     }
 
     public Configuration withSites(List<SiteConfig> sites) {
@@ -159,7 +165,8 @@ public record Configuration(
                 listeners,
                 hosts,
                 pools,
-                rollout);
+                rollout,
+                canaries);
     }
 
     public Configuration withDns(DnsConfig other) {
@@ -178,7 +185,8 @@ public record Configuration(
                 listeners,
                 hosts,
                 pools,
-                rollout);
+                rollout,
+                canaries);
     }
 
     /** The pool of that name. Linear time. */

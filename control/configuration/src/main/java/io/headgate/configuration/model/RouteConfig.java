@@ -115,10 +115,12 @@ public record RouteConfig(
         return Optional.empty();
     }
 
-    /** Returns the pools of its action, except those of weight 0. */
+    /**
+     * Returns the pools of its action, except those of weight 0. A canary is one, so it cannot take a site out of DNS.
+     */
     public List<String> reachablePools() {
-        return action instanceof ActionConfig.Split(var shares, var _, var _, var _)
-                ? shares.stream()
+        return action instanceof ActionConfig.Split split
+                ? split.pools().stream()
                         .filter(share -> share.weight() > 0)
                         .map(ActionConfig.WeightedPool::pool)
                         .toList()
@@ -129,8 +131,8 @@ public record RouteConfig(
     public List<String> pools() {
         return switch (action) {
             case ActionConfig.ToPool(var pool, var _) -> List.of(pool);
-            case ActionConfig.Split(var shares, var _, var _, var _) ->
-                shares.stream().map(ActionConfig.WeightedPool::pool).toList();
+            case ActionConfig.Split split ->
+                split.pools().stream().map(ActionConfig.WeightedPool::pool).toList();
             case ActionConfig.RedirectTo _, ActionConfig.Respond _, ActionConfig.ByFilter _ -> List.of();
         };
     }

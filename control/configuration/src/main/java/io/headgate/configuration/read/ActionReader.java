@@ -7,8 +7,10 @@ import io.headgate.configuration.model.ActionConfig.Forwarding;
 import io.headgate.configuration.model.ActionConfig.WeightedPool;
 import io.headgate.configuration.model.MatchConfig;
 import io.headgate.configuration.model.PathRewriteConfig;
+import io.headgate.configuration.model.PersistenceConfig;
 import io.headgate.configuration.model.RetryConfig;
 import io.headgate.configuration.model.RouteTimeouts;
+import io.headgate.configuration.rollout.CanaryConfig;
 import io.headgate.configuration.template.TemplateConfig;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.DeclaredNames;
@@ -57,7 +59,13 @@ final class ActionReader {
     ActionConfig read(YamlSection section, @Nullable MatchConfig match) {
         boolean forwards = forwards(section);
         var persistence = section.read("persistence", value -> value.object(PersistenceReader::persistence));
-        if (!section.has("split")) {
+        YamlValue shares = section.find("split");
+        var canary = section.read(CanaryConfig.KEY, value -> shares == null ? null : CanaryConfig.read(value, shares));
+        if (canary != null && persistence == null) {
+            persistence = new PersistenceConfig.Cookie(CanaryConfig.DEFAULT_COOKIE, /* ttl= */ null);
+        }
+        if (shares == null) {
+            section.conflict(CanaryConfig.KEY, "applies only to routes with split, such as { api: 100, api-next: 0 }");
             section.conflict(
                     "persistence",
                     "applies only to routes with split."
@@ -88,7 +96,12 @@ final class ActionReader {
                 Forwarding forwarding = forwarding(section, match);
                 yield weighted == null
                         ? null
-                        : new ActionConfig.Split(weighted, forwarding, /* isSticky= */ false, persistence);
+                        : new ActionConfig.Split(
+                                weighted,
+                                forwarding,
+                                /* isSticky= */ false,
+                                persistence,
+                                canary == null ? null : canary.pool());
             }
             case "redirect" -> {
                 var redirect = section.read("redirect", value -> RedirectReader.redirect(value, match));

@@ -20,6 +20,7 @@ import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.model.NamedObjects;
 import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.model.SqlConfig;
+import io.headgate.configuration.rollout.CanaryDeclaration;
 import io.headgate.configuration.rollout.RolloutPolicy;
 import io.headgate.configuration.ties.TieValidator;
 import io.headgate.configuration.tls.CertificateFiles;
@@ -167,7 +168,8 @@ public final class TopLevelReader {
                 listenerConfigs,
                 hostConfigs,
                 poolConfigs,
-                rollout);
+                rollout,
+                canaries(hostNames, poolNames));
         if (delivery != null) {
             DeliveryValidator.validate(configuration, delivery, objects.entries(ObjectKind.SUBSCRIPTIONS), hostNames);
         }
@@ -176,6 +178,16 @@ public final class TopLevelReader {
             new TieValidator(configuration, declaredStores.problems()).validate();
         }
         return configuration;
+    }
+
+    private static List<CanaryDeclaration> canaries(List<Named> hosts, List<Named> pools) {
+        return CanaryDeclaration.find(
+                hosts.stream().map(Named::value).toList(),
+                name -> pools.stream()
+                        .filter(pool -> pool.name().equals(name))
+                        .map(pool -> pool.value().node())
+                        .findFirst()
+                        .orElse(null));
     }
 
     /** Returns null if the configuration does not use delivery. */

@@ -557,6 +557,8 @@ public final class ConfigEditor {
         Difference difference = difference(before, next);
         EditChecks.checkDataStores(repository, difference.written().keySet());
         EditChecks.checkRolloutPolicy(repository, difference.written().keySet());
+        EditChecks.checkCanaries(
+                repository, valid.configuration(), difference.written().keySet());
         warnings.addAll(EditChecks.drainWarnings(
                 valid.configuration(), difference.written().keySet()));
         List<String> objections = force ? List.of() : guard.objections(changed(difference), valid.configuration());

@@ -55,6 +55,18 @@ final class EditChecks {
         }
     }
 
+    /** @throws ConfigRejectedException if a host is written while a route has a canary, and a node cannot read it */
+    static void checkCanaries(ConfigRepository repository, Configuration next, Set<ConfigObjectId> written) {
+        List<String> older = !next.canaries().isEmpty()
+                        && written.stream().anyMatch(id -> id.kind().equals("hosts"))
+                ? repository.nodesWithout(NodeCapabilities::readsRollouts)
+                : List.of();
+        if (!older.isEmpty()) {
+            throw new ConfigRejectedException(List.of("canary cannot be set while nodes run an earlier release: "
+                    + ProblemCollector.listed(older) + ". Upgrade them first."));
+        }
+    }
+
     /** @throws ConfigRejectedException if a node cannot read carried files */
     static void checkCarriedFiles(ConfigRepository repository) {
         List<String> older = repository.nodesWithout(NodeCapabilities::readsCarriedFiles);

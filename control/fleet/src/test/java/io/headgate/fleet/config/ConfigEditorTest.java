@@ -491,6 +491,19 @@ class ConfigEditorTest {
     }
 
     @Test
+    void noCanaryIsDeclaredWhileANodeWouldRejectIt() {
+        apply(FRONT);
+        String canary =
+                pool("next", 3) + "\nhosts: { '*': { routes: [{ split: { api: 1, next: 0 }, canary: next }] } }";
+        NodeReport old = NodeReport.builder("old", "id").featureLevel(3).build();
+        store.put(old.key(), old.value());
+
+        assertThatThrownBy(() -> apply(canary)).hasMessageContaining("canary cannot be set while nodes run an earlier");
+        store.delete(KeyRange.of(old.key()));
+        assertThat(apply(canary).after().number()).isEqualTo(2);
+    }
+
+    @Test
     void aRollbackCanBePreviewedAndIsRejectedIfItsBaseIsNotTheLatest() {
         apply(FRONT);
         apply(LIMIT);

@@ -117,7 +117,8 @@ final class ConfigurationMerger {
                 concat(
                         base.pools(),
                         cluster.pools().stream().map(BackendPool::config).toList()),
-                base.rollout());
+                base.rollout(),
+                base.canaries());
     }
 
     private static <T> Set<String> names(List<T> all, Function<T, String> name) {

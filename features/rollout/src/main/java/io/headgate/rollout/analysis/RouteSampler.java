@@ -17,14 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns the counters of routes into the readings of routes and hosts. Sans-I/O; confined to one thread. */
 final class RouteSampler {
-    private static final double[] BOUNDS_SECONDS = RouteStats.bucketBoundsSeconds();
-
-    /** The responses from which the usual latency of a series is known. */
-    private static final int MIN_TIMED_RESPONSES = 20;
-
-    /** A response is slow if it takes twice the usual 90th percentile, and at least this much longer. */
-    private static final double MIN_DELAY_SECONDS = 0.025;
-
     private static final RouteStats NOTHING = new RouteStats();
 
     private AnalysisScope scope;
@@ -110,8 +102,8 @@ final class RouteSampler {
         if (!scope.removes(host.id())) {
             tallies.put(RolloutSignal.NOT_FOUND, interval.tally(RouteStats::notFound));
         }
-        if (!isCandidate && interval.end.responses() >= MIN_TIMED_RESPONSES) {
-            slowBuckets.computeIfAbsent(series, _ -> slowBucket(interval.end));
+        if (!isCandidate && interval.end.responses() >= SlowResponses.MIN_TIMED_RESPONSES) {
+            slowBuckets.computeIfAbsent(series, _ -> SlowResponses.firstBucket(interval.end.buckets()));
         }
         Integer slow = slowBuckets.get(series);
         if (slow != null) {
@@ -124,21 +116,5 @@ final class RouteSampler {
                     new FailureTally(interval.of(RouteStats::responses) + cancelled, late + cancelled));
         }
         return tallies;
-    }
-
-    private static int slowBucket(RouteStats usual) {
-        long[] buckets = usual.buckets();
-        int bucket = 0;
-        for (long below = buckets[0]; below < 0.9 * usual.responses(); below += buckets[bucket]) {
-            bucket++;
-        }
-        if (bucket >= BOUNDS_SECONDS.length) {
-            return buckets.length;
-        }
-        double limit = Math.max(2 * BOUNDS_SECONDS[bucket], BOUNDS_SECONDS[bucket] + MIN_DELAY_SECONDS);
-        while (bucket < BOUNDS_SECONDS.length && BOUNDS_SECONDS[bucket] < limit) {
-            bucket++;
-        }
-        return bucket + 1;
     }
 }

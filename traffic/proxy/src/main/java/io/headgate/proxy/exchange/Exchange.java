@@ -220,7 +220,10 @@ public final class Exchange {
     String poolOf(Route found, RequestHead request, DownstreamConnection client) {
         return switch (found.action()) {
             case RouteAction.ToPool toPool -> toPool.pool();
-            case RouteAction.Split split -> {
+            case RouteAction.Split configured -> {
+                RouteAction.Split split = configured.canary() == null
+                        ? configured
+                        : worker.canaries().current(configured);
                 String bound = client.boundPool(worker.pools(), split, found, request);
                 if (bound == null && split.isSticky()) {
                     bound = EndpointSelector.persistedPool(worker, split, request);
@@ -343,6 +346,10 @@ public final class Exchange {
         if (counted != null) {
             counted.cancelled();
         }
+        RouteStats ofPool = canaryStats();
+        if (ofPool != null && status == 0) {
+            ofPool.cancelled();
+        }
         finish(abortReason, nowNanos);
     }
 
@@ -422,6 +429,8 @@ public final class Exchange {
 
     /** Completes the filters of a route that the request leaves. */
     void leaveRoute() {
+        // An error page must not hide the response of a canary.
+        countForCanary(System.nanoTime());
         Objects.requireNonNull(filtered).endRoute(status, headLatencyNanos());
         status = 0;
     }
@@ -632,6 +641,28 @@ public final class Exchange {
         if (counted != null) {
             counted.retried();
         }
+        RouteStats ofPool = canaryStats();
+        if (ofPool != null) {
+            ofPool.retried();
+        }
+    }
+
+    /** Returns the counters of the request's pool if it was forwarded by a split with a running canary, or null. */
+    private @Nullable RouteStats canaryStats() {
+        if (route == null || !(route.action() instanceof RouteAction.Split split) || split.canary() == null) {
+            return null;
+        }
+        WorkerPool pool = forwarder.selector().pool();
+        return pool == null || !split.pools().contains(pool.pool().name())
+                ? null
+                : worker.canaries().stats(route, split.canary(), pool.pool().name());
+    }
+
+    private void countForCanary(long nowNanos) {
+        RouteStats ofPool = canaryStats();
+        if (ofPool != null && status > 0) {
+            ofPool.finished(status, nowNanos - startNanos);
+        }
     }
 
     /** Frees the exchange's resources, and counts and logs it. The downstream may then start another. */
@@ -641,6 +672,7 @@ public final class Exchange {
         if (counted != null && status > 0) {
             counted.finished(status, nowNanos - startNanos);
         }
+        countForCanary(nowNanos);
         AccessLogWriter log = worker.accessLog();
         if (logEntry != null && log != null) {
             if (filtered != null) {

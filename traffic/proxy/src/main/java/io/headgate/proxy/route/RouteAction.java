@@ -1,5 +1,6 @@
 package io.headgate.proxy.route;
 
+import io.headgate.balance.RendezvousHash;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,12 +21,15 @@ public sealed interface RouteAction {
      * @param weights one per pool, {@code 0..}, not all 0
      * @param isSticky whether a pool's persistence cookie selects that pool, unless its weight is 0
      * @param persistence replaces the random choice; null for none
+     * @param canary one of two pools, whose share is set at run time; null for none
      */
     record Split(
             List<String> pools,
             List<Integer> weights,
             boolean isSticky,
-            @Nullable SplitPersistence persistence) implements RouteAction {
+            @Nullable SplitPersistence persistence,
+            @Nullable String canary)
+            implements RouteAction {
         public Split {
             pools = List.copyOf(pools);
             weights = List.copyOf(weights);
@@ -40,7 +44,19 @@ public sealed interface RouteAction {
         }
 
         public Split(List<String> pools, List<Integer> weights) {
-            this(pools, weights, /* isSticky= */ false, /* persistence= */ null);
+            this(pools, weights, /* isSticky= */ false, /* persistence= */ null, /* canary= */ null);
+        }
+
+        /** Returns a copy in which the canary has this share, {@code 0..100}, and the other pool has the rest. */
+        public Split withCanaryPercent(int percent) {
+            List<Integer> shares = pools.stream()
+                    .map(pool -> pool.equals(canary) ? percent : 100 - percent)
+                    .toList();
+            SplitPersistence sticky = persistence == null
+                    ? null
+                    : new SplitPersistence(
+                            persistence.key(), persistence.cookieAttributes(), new RendezvousHash(pools, shares));
+            return new Split(pools, shares, isSticky, sticky, canary);
         }
 
         /** Maps a random number to a pool: pool <i>i</i> has the probability {@code weight_i / sum}. */

@@ -124,6 +124,9 @@ public final class ProxyWorker {
     private final Map<RouteKey, RouteStats> routeStatsByKey = new HashMap<>();
     private final IdentityHashMap<Route, RouteStats> routeStats = new IdentityHashMap<>();
 
+    /** Null until a configuration has a backend canary. */
+    private @Nullable WorkerCanaries canaries;
+
     /** Whether {@link #routeStatsByKey} may have counters of removed routes. */
     private boolean hasStaleRouteStats;
 
@@ -386,6 +389,9 @@ public final class ProxyWorker {
      * routes change often. It waits until the counters are read or their number has doubled.
      */
     private void hostsChanged() {
+        if (canaries != null) {
+            canaries.hostsChanged();
+        }
         routeStats.clear();
         hasStaleRouteStats = true;
         if (routeStatsByKey.size() > 2 * currentRouteStats) {
@@ -447,6 +453,13 @@ public final class ProxyWorker {
             routeStats.put(route, stats);
         }
         return stats;
+    }
+
+    public WorkerCanaries canaries() {
+        if (canaries == null) {
+            canaries = new WorkerCanaries();
+        }
+        return canaries;
     }
 
     public void publish(ProxyEvent event) {

@@ -1,0 +1,100 @@
+package io.headgate.rollout.split;
+
+import io.headgate.configuration.rollout.RolloutSignal;
+import io.headgate.proxy.stats.RouteStats;
+import io.headgate.rollout.analysis.FailureTally;
+import io.headgate.rollout.analysis.SlowResponses;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * The results of one route's requests to one pool. Stored as JSON.
+ *
+ * @param clientErrors responses with a 4xx status other than 404
+ * @param cancelled requests whose client left before the response
+ * @param buckets all responses, by latency as in {@link RouteStats#buckets}
+ */
+record PoolCounts(
+        long serverErrors, long clientErrors, long notFound, long retries, long cancelled, List<Long> buckets) {
+    static final int BUCKETS = RouteStats.bucketBoundsSeconds().length + 1;
+    static final PoolCounts ZERO = of(new RouteStats());
+
+    PoolCounts {
+        buckets = List.copyOf(buckets);
+        if (buckets.size() != BUCKETS) {
+            throw new IllegalArgumentException("buckets: " + buckets.size() + " (expected: " + BUCKETS + ")");
+        }
+    }
+
+    static PoolCounts of(RouteStats stats) {
+        return new PoolCounts(
+                stats.responses(5),
+                stats.responses(4) - stats.notFound(),
+                stats.notFound(),
+                stats.retries(),
+                stats.cancelledByClient(),
+                Arrays.stream(stats.buckets()).boxed().toList());
+    }
+
+    PoolCounts plus(PoolCounts other) {
+        return add(other, 1);
+    }
+
+    PoolCounts minus(PoolCounts other) {
+        return add(other, -1);
+    }
+
+    private PoolCounts add(PoolCounts other, int sign) {
+        List<Long> sums = new ArrayList<>(BUCKETS);
+        for (int i = 0; i < BUCKETS; i++) {
+            sums.add(buckets.get(i) + sign * other.buckets.get(i));
+        }
+        return new PoolCounts(
+                serverErrors + sign * other.serverErrors,
+                clientErrors + sign * other.clientErrors,
+                notFound + sign * other.notFound,
+                retries + sign * other.retries,
+                cancelled + sign * other.cancelled,
+                sums);
+    }
+
+    long responses() {
+        return responsesFrom(0);
+    }
+
+    private long responsesFrom(int bucket) {
+        long sum = 0;
+        for (int i = bucket; i < BUCKETS; i++) {
+            sum += buckets.get(i);
+        }
+        return sum;
+    }
+
+    /** Returns the responses without an error status, and those whose error is ignored. */
+    long successes(List<RolloutSignal> ignored) {
+        return responses()
+                - (ignored.contains(RolloutSignal.SERVER_ERRORS) ? 0 : serverErrors)
+                - (ignored.contains(RolloutSignal.CLIENT_ERRORS) ? 0 : clientErrors)
+                - (ignored.contains(RolloutSignal.NOT_FOUND) ? 0 : notFound);
+    }
+
+    /** Returns the first latency bucket that is slow for a pool that usually has these counts. */
+    int slowBucket() {
+        return SlowResponses.firstBucket(
+                buckets.stream().mapToLong(Long::longValue).toArray());
+    }
+
+    /** Returns the counts of a signal that is measured on requests. */
+    FailureTally tally(RolloutSignal signal, int slowBucket) {
+        return switch (signal) {
+            case SERVER_ERRORS -> new FailureTally(responses(), serverErrors);
+            case CLIENT_ERRORS -> new FailureTally(responses(), clientErrors);
+            case NOT_FOUND -> new FailureTally(responses(), notFound);
+            case RETRIES -> new FailureTally(responses(), retries);
+            case LATENCY -> new FailureTally(responses() + cancelled, responsesFrom(slowBucket) + cancelled);
+            case CONNECTIONS, LAYER4, DNS, HEALTH, CERTIFICATE, LISTENER, READINESS ->
+                throw new IllegalArgumentException("signal: " + signal + " (expected: one of requests)");
+        };
+    }
+}
