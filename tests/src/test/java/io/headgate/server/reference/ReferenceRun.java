@@ -62,7 +62,7 @@ final class ReferenceRun {
         if (Boolean.getBoolean("rollouts")) {
             // The shop's clients add hosts with little traffic, which must not cause a rollback.
             run.startClients();
-            hasPassed = new RolloutScenario(deployment, logs).run(WebsiteChange.parse(steps));
+            hasPassed = new ReferenceRollouts(deployment, logs).run(WebsiteChange.parse(steps));
         } else {
             hasPassed = steps.isEmpty()
                     || run.test(steps.stream().map(SiteFault::parse).toList());

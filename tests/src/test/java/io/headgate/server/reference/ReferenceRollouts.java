@@ -21,12 +21,15 @@ import java.util.regex.Pattern;
  * {@code tests/reference --rollouts}: applies changes to a website under load, each to the same revision, and judges
  * their rollouts by what {@code headgate apply} reports and what clients see. Confined to the main thread.
  */
-final class RolloutScenario {
+final class ReferenceRollouts {
     /** The time from the first to the last failure. It depends on the machine's load, so it is only reported. */
     private static final Duration TARGET = Duration.ofSeconds(15);
 
     /** The time without failures after which clients count as served. */
     private static final Duration QUIET = Duration.ofSeconds(2);
+
+    /** The same after a failed health check: DNS returns a site again only after {@code rise}, which is 10 s. */
+    private static final Duration QUIET_AFTER_OUTAGE = QUIET.plusSeconds(10);
 
     private static final int API_MILLIS = 20;
     private static final String ROW = "%-23s %-9s %-23s %6s %7s %7s  %s";
@@ -41,7 +44,7 @@ final class RolloutScenario {
     private final List<String> violations = new ArrayList<>();
     private final List<WebsiteChange> late = new ArrayList<>();
 
-    RolloutScenario(ReferenceDeployment deployment, Path logs) {
+    ReferenceRollouts(ReferenceDeployment deployment, Path logs) {
         this.deployment = deployment;
         this.logs = logs;
     }
@@ -54,9 +57,9 @@ final class RolloutScenario {
         commit("apply www.yaml --carry --emergency");
         var visitors = new WebsiteVisitors(Path.of("public-ca.pem"), logs.resolve("visitors.log"));
         visitors.start();
+        awaitService(visitors, QUIET);
         long startNanos = System.nanoTime();
         for (int i = 0; i < changes.size(); i++) {
-            awaitService(visitors);
             progress("%d/%d %s".formatted(i + 1, changes.size(), changes.get(i)));
             test(changes.get(i), visitors);
         }
@@ -90,12 +93,12 @@ final class RolloutScenario {
         }
     }
 
-    private void awaitService(WebsiteVisitors visitors) throws Exception {
+    private void awaitService(WebsiteVisitors visitors, Duration quiet) throws Exception {
         long sinceNanos = System.nanoTime();
         deployment.await(
                 "the website to serve its clients",
-                () -> System.nanoTime() - sinceNanos >= QUIET.toNanos()
-                        && visitors.sinceLastFailure().compareTo(QUIET) >= 0);
+                () -> System.nanoTime() - sinceNanos >= quiet.toNanos()
+                        && visitors.sinceLastFailure().compareTo(quiet) >= 0);
     }
 
     private void test(WebsiteChange change, WebsiteVisitors visitors) throws Exception {
@@ -110,7 +113,7 @@ final class RolloutScenario {
             long base = Long.parseLong(promoted.group(1)) - 1;
             commit("rollback " + base);
         }
-        awaitService(visitors);
+        awaitService(visitors, change == WebsiteChange.WRONG_HEALTH_CHECK ? QUIET_AFTER_OUTAGE : QUIET);
         List<Failure> failures = visitors.takeFailures().stream()
                 .filter(failure -> !change.removes(failure.target()))
                 .toList();
