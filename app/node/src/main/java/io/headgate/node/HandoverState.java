@@ -15,10 +15,16 @@ import org.jspecify.annotations.Nullable;
  * are suspended.
  *
  * @param member null: the node keeps no store
+ * @param gate null if the node's file is never on probation
  * @param left told when another process serves; must not wait
  */
 record HandoverState(
-        ServingNode node, Proxy proxy, @Nullable EmbeddedMember member, MaintenanceThread upkeep, Runnable left)
+        ServingNode node,
+        Proxy proxy,
+        @Nullable EmbeddedMember member,
+        @Nullable StandaloneGate gate,
+        MaintenanceThread upkeep,
+        Runnable left)
         implements HandoverCoordinator.Node {
 
     @Override
@@ -29,6 +35,16 @@ record HandoverState(
                     + ". Stop this process and start a new one instead.";
         }
         return HandoverCoordinator.obstacleOfProcess();
+    }
+
+    @Override
+    public @Nullable String pendingChange() throws IOException {
+        return gate == null ? null : gate.pendingChange(upkeep);
+    }
+
+    @Override
+    public @Nullable String whyNotAccepted() {
+        return gate == null ? null : gate.whyNotAccepted();
     }
 
     @Override

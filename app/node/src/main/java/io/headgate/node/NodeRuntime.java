@@ -90,6 +90,12 @@ public final class NodeRuntime {
     /** Whether pools have other endpoints than those that are served. */
     private final AtomicBoolean isRefillDue = new AtomicBoolean();
 
+    /** Null in a fleet, in a rehearsal, and until the first configuration is read. */
+    private @Nullable StandaloneGate gate;
+
+    /** The status that systemd shows once the node is ready; null before. Written by one thread at a time. */
+    private volatile @Nullable String serviceStatus;
+
     /**
      * What the command line says.
      *
@@ -208,6 +214,10 @@ public final class NodeRuntime {
                     ? new ConfigReloader(source, site, secrets, serving)
                     : new ConfigReloader(
                             shared, site == null ? nodeConfig.atStart().site() : site, shared, serving);
+            if (nodeConfig == null && !settings.isRehearsal()) {
+                gate = new StandaloneGate(serving, configuration);
+                configuration.gateBy(gate);
+            }
             if (!awaitCluster(source, serving)) {
                 return CommandLine.ExitCode.SOFTWARE;
             }
@@ -428,13 +438,29 @@ public final class NodeRuntime {
     }
 
     /** What a node does from time to time, whether or not something has happened. */
-    private void runMaintenance(ConfigReloader configuration, ServingNode node) {
+    private void runMaintenance(ConfigReloader configuration, ServingNode node, String summary) {
         if (nodeConfig != null && nodeConfig.hasChanged()) {
             reload(configuration, node);
         } else {
             configuration.loadIfChanged();
         }
         node.maintain();
+        followProbation(summary);
+    }
+
+    /** Shows in {@code systemctl status} whether the file is accepted. */
+    private void followProbation(String summary) {
+        String shown = serviceStatus;
+        String status = withProbation(summary);
+        if (shown != null && !shown.equals(status)) {
+            serviceStatus = status;
+            systemd.status(status);
+        }
+    }
+
+    private String withProbation(String summary) {
+        String why = gate == null ? null : gate.whyNotAccepted();
+        return why == null ? summary : summary + "; " + why;
     }
 
     /**
@@ -451,8 +477,9 @@ public final class NodeRuntime {
             Proxy proxy,
             String summary)
             throws InterruptedException {
-        var maintenance = new MaintenanceThread(() -> runMaintenance(configuration, node), tasks);
-        var handoverState = new HandoverState(node, proxy, member, maintenance, () -> controlQueue.give(Order.LEAVE));
+        var maintenance = new MaintenanceThread(() -> runMaintenance(configuration, node, summary), tasks);
+        var handoverState =
+                new HandoverState(node, proxy, member, gate, maintenance, () -> controlQueue.give(Order.LEAVE));
         KubernetesComponent kubernetes = node.kubernetes();
         // A pod is replaced by a rolling update, not by a handover.
         try (maintenance;
@@ -473,6 +500,9 @@ public final class NodeRuntime {
                 switch (controlQueue.take()) {
                     case READY -> reportReadiness(node, summary);
                     case STOP -> {
+                        if (gate != null) {
+                            gate.stopJudging();
+                        }
                         Configuration activeConfiguration = configuration.inForce();
                         announce(activeConfiguration.announce(), activeConfiguration.tunnelDrain(), node.admin());
                         node.end();
@@ -505,8 +535,10 @@ public final class NodeRuntime {
 
     private void reportReadiness(ServingNode node, String summary) {
         node.admin().serving();
-        events.publish(NodeEvent.Kind.READY, summary);
-        systemd.ready(summary);
+        String status = withProbation(summary);
+        events.publish(NodeEvent.Kind.READY, status);
+        systemd.ready(status);
+        serviceStatus = status;
         ThreadPriorities.lowerCompilersSoon();
     }
 

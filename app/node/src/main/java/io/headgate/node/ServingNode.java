@@ -66,12 +66,14 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
     private static final Duration FIRST_HEALTH_TIMEOUT = Duration.ofSeconds(1);
 
     private final Proxy proxy;
+    private final NodeContext context;
     private final Autoscaler autoscaler;
     private final ConfigProblemLogger problemLogger;
     private final NodeComponents components;
 
     // The components that are also used directly.
 
+    private final DnsNode dns;
     private final KernelListeners kernel;
     private final NodeTables tables;
     private final SqlListener sql;
@@ -91,6 +93,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
 
     /** @param cluster null if the node is not a Kubernetes controller */
     ServingNode(NodeContext context, Autoscaler autoscaler, @Nullable KubernetesSettings cluster) {
+        this.context = context;
         EventLog events = context.events();
         proxy = context.proxy();
         this.autoscaler = autoscaler;
@@ -104,7 +107,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
         try {
             // First, because other components send requests as soon as they commit.
             components.add(context.outboundProxy());
-            DnsNode dns = components.add(
+            dns = components.add(
                     new DnsNode(context.workers(), context.name(), proxy.health(), events, context.tasks()));
             components.add(new CertificateComponent(context, dns::publishChallenges));
             components.add(new AuthComponent(context));
@@ -124,7 +127,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             var console = components.add(new ConsoleComponent(context, tables, this::admin, cluster != null));
             admin = components.add(new NodeAdmin(context, components, console, InstantSource.system()));
             components.add(new ConfigApi(context));
-            components.add(new RolloutApi(context));
+            components.add(new RolloutApi(context, components));
             components.add(new RoutingApi(proxy));
             components.add(new AutoscalingComponent(autoscaler, proxy));
             components.add(new AccessLogComponent(proxy, context.tasks()));
@@ -133,7 +136,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             SharedConfigSource shared = context.shared();
             if (shared != null) {
                 components.add(new ImpactComponent(context, shared, dns::recentQueries));
-                components.add(new RolloutComponent(context, shared, () -> counters(dns)));
+                components.add(new RolloutComponent(context, shared, this::counters));
             }
             kubernetes = cluster == null ? null : KubernetesComponent.addTo(components, cluster, context);
         } catch (RuntimeException | Error failed) {
@@ -142,8 +145,12 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
         }
     }
 
-    private NodeCounters counters(DnsNode dns) {
+    NodeCounters counters() {
         return new NodeCounters(proxy.stats(), dns.counters(), admin.whyUnready() == null, Instant.now());
+    }
+
+    NodeContext context() {
+        return context;
     }
 
     public NodeComponents components() {

@@ -61,7 +61,7 @@ outbound-proxy:
 announce: 5s
 drain: 30s
 tunnel-drain: 10m
-rollout: { bake: 2m, sites: [west, east], ignore: [latency] }
+rollout: { bake: 2m, sites: [west, east], ignore: [latency], emergency: INC-42 }
 
 dns:
   bind: ["192.0.2.53:53", "[2001:db8::53]:53"]

@@ -37,11 +37,24 @@ public final class HandoverCoordinator {
 
     private static final long PROGRESS_SECONDS = 5;
 
+    /** With the longest warm-up, this stays below the ten minutes that the packaged unit allows for a reload. */
+    private static final Duration PENDING_CHANGE_TIMEOUT = Duration.ofMinutes(3);
+
     /** What this process does of it. */
     public interface Node {
         /** Why it cannot be handed over; null if it can. */
         @Nullable
         String obstacle();
+
+        /** Describes a change of the configuration whose result the handover should wait for; null for none. */
+        default @Nullable String pendingChange() throws IOException {
+            return null;
+        }
+
+        /** Returns why the new process serves an earlier configuration instead of the file; null if it serves that. */
+        default @Nullable String whyNotAccepted() {
+            return null;
+        }
 
         /** Lets no other configuration come into force until that is closed. */
         MaintenanceThread.Hold holdConfiguration() throws IOException;
@@ -108,7 +121,8 @@ public final class HandoverCoordinator {
      *
      * @param isWarmUpAllowed false makes the new process skip its warm-up
      * @param say told what happens, line by line
-     * @return null when the new process serves; otherwise why it does not, and all is as before
+     * @return null when the new process serves the current configuration; otherwise why it serves an earlier one, or
+     *     why it does not serve and all is as before
      */
     public @Nullable String handOver(boolean isWarmUpAllowed, Consumer<String> say) {
         String obstacle = node.obstacle();
@@ -116,6 +130,7 @@ public final class HandoverCoordinator {
             return obstacle;
         }
         manager.reloading("handing over to a new process", System.nanoTime());
+        awaitPendingChange(say);
         try (var attempt = new Attempt(isWarmUpAllowed, say)) {
             var handover = new HandoverStateMachine(node.hasMember());
             attempt.carryOut(handover, handover.begin(System.nanoTime()));
@@ -123,7 +138,32 @@ public final class HandoverCoordinator {
                 Input input = isStopped ? new Input.Stopped() : attempt.next();
                 attempt.carryOut(handover, handover.step(input, System.nanoTime()));
             }
-            return attempt.problem;
+            String notAccepted = node.whyNotAccepted();
+            return attempt.problem != null || notAccepted == null
+                    ? attempt.problem
+                    : "the new process has taken over with the last accepted configuration, because " + notAccepted;
+        }
+    }
+
+    private void awaitPendingChange(Consumer<String> say) {
+        long deadlineNanos = System.nanoTime() + PENDING_CHANGE_TIMEOUT.toNanos();
+        String said = "";
+        try {
+            while (!isStopped && deadlineNanos - System.nanoTime() > 0) {
+                String change = node.pendingChange();
+                if (change == null) {
+                    return;
+                }
+                if (!change.equals(said)) {
+                    said = change;
+                    say.accept("waiting for the end of a configuration change: " + change);
+                }
+                Thread.sleep(LOOK_AGAIN);
+            }
+        } catch (IOException _) {
+            // The handover needs the same lock, and reports the failure if it lasts.
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         }
     }
 

@@ -82,7 +82,7 @@ public final class NodeProcess implements AutoCloseable {
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
                 .execute(handover);
-        if (exitCode == 0) {
+        if (out.toString().contains(" ends what is under way")) {
             processes.add(successor(out.toString()));
         }
         return new Answer(exitCode, out.toString(), err.toString());

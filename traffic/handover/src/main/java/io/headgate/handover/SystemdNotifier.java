@@ -38,6 +38,11 @@ public final class SystemdNotifier {
         tell("READY=1\nSTATUS=" + line(status));
     }
 
+    /** Changes the text that {@code systemctl status} shows, and nothing else. */
+    public void status(String status) {
+        tell("STATUS=" + line(status));
+    }
+
     /**
      * Another process is about to take over.
      *

@@ -1,0 +1,53 @@
+package io.headgate.rollout.probation;
+
+import io.headgate.base.Sha256;
+import io.headgate.configuration.ConfigResult;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.EndpointConfig;
+import io.headgate.configuration.model.PoolConfig;
+import io.headgate.configuration.model.SiteConfig;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** One text of the configuration file, and the result of reading it with the files that it names. Immutable. */
+record ConfigFileVersion(String text, ConfigResult.Valid read) {
+
+    static String hashOf(String text) {
+        return HexFormat.of().formatHex(Sha256.of(text));
+    }
+
+    Configuration configuration() {
+        return read.configuration();
+    }
+
+    /** Returns this version with the drains of a later one: the drains of its sites, and its drained endpoints. */
+    ConfigFileVersion withDrainsOf(Configuration later) {
+        Map<String, SiteConfig> sites =
+                later.sites().stream().collect(Collectors.toMap(SiteConfig::name, site -> site));
+        Map<String, PoolConfig> pools =
+                later.pools().stream().collect(Collectors.toMap(PoolConfig::name, pool -> pool));
+        Configuration drained = configuration()
+                .withSites(configuration().sites().stream()
+                        .map(site -> site.withDrain(
+                                sites.getOrDefault(site.name(), site).drain(), /* isAutomatic= */ false))
+                        .toList())
+                .with(configuration().pools().stream()
+                        .map(pool -> withDrainsOf(pool, pools.getOrDefault(pool.name(), pool)))
+                        .toList());
+        return new ConfigFileVersion(text, new ConfigResult.Valid(drained, read.warnings()));
+    }
+
+    /** Never drains a whole pool, because the replacements for its endpoints may be only in the later version. */
+    private static PoolConfig withDrainsOf(PoolConfig pool, PoolConfig later) {
+        var drained = later.endpoints().stream()
+                .filter(EndpointConfig::drain)
+                .map(EndpointConfig::address)
+                .collect(Collectors.toSet());
+        List<EndpointConfig> endpoints = pool.endpoints().stream()
+                .map(endpoint -> drained.contains(endpoint.address()) ? endpoint.leaving() : endpoint)
+                .toList();
+        return drained.isEmpty() || endpoints.stream().allMatch(EndpointConfig::drain) ? pool : pool.with(endpoints);
+    }
+}
