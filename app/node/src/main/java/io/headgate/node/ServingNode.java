@@ -17,6 +17,7 @@ import io.headgate.configuration.filter.spi.FilterProvider;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.delivery.node.DeliveryComponent;
+import io.headgate.dns.RecentQueries;
 import io.headgate.fleet.SharedConfigSource;
 import io.headgate.handover.HandoverClient;
 import io.headgate.kubernetes.node.KubernetesComponent;
@@ -147,6 +148,11 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
 
     NodeCounters counters() {
         return new NodeCounters(proxy.stats(), dns.counters(), admin.whyUnready() == null, Instant.now());
+    }
+
+    @Nullable
+    RecentQueries recentQueries() {
+        return dns.recentQueries();
     }
 
     NodeContext context() {

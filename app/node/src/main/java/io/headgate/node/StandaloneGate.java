@@ -4,6 +4,7 @@ import io.headgate.component.NodeContext;
 import io.headgate.configuration.ConfigReloader;
 import io.headgate.configuration.ConfigResult;
 import io.headgate.process.MaintenanceThread;
+import io.headgate.rollout.probation.ImpactReview;
 import io.headgate.rollout.probation.ProbationComponent;
 import io.headgate.rollout.probation.ProbationEnvironment;
 import io.headgate.telemetry.NodeEvent;
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +58,8 @@ final class StandaloneGate implements ConfigReloader.Gate {
     }
 
     private ProbationComponent start() {
+        var review = new ImpactReview(context, node::recentQueries);
+        node.components().add(review);
         var started = new ProbationComponent(new ProbationEnvironment(
                 context.file(),
                 context.data(),
@@ -65,7 +67,7 @@ final class StandaloneGate implements ConfigReloader.Gate {
                 context.isSuccessor(),
                 reloader,
                 node::counters,
-                (_, _) -> List.of(),
+                review,
                 context.events(),
                 InstantSource.system(),
                 System::nanoTime));

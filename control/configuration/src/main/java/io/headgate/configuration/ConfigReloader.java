@@ -75,7 +75,7 @@ public final class ConfigReloader {
         }
     }
 
-    /** Decides what becomes active after each read of the source. Called on the thread of the {@link ConfigReloader}. */
+    /** Decides what becomes active after each read of the source. Called on the reloader's thread. */
     @FunctionalInterface
     public interface Gate {
         /**

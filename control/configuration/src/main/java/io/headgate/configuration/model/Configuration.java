@@ -189,6 +189,25 @@ public record Configuration(
                 canaries);
     }
 
+    public Configuration withAdmin(AdminConfig other) {
+        return new Configuration(
+                source,
+                objects,
+                other,
+                sql,
+                accessLog,
+                outboundProxy,
+                announce,
+                drain,
+                tunnelDrain,
+                dns,
+                delivery,
+                listeners,
+                hosts,
+                pools,
+                rollout);
+    }
+
     /** The pool of that name. Linear time. */
     public Optional<PoolConfig> pool(String name) {
         return pools.stream().filter(pool -> pool.name().equals(name)).findFirst();

@@ -90,6 +90,20 @@ public final class ImpactReport {
         }
     }
 
+    /** Returns the reasons to stop the change on a standalone node, where no flag acknowledges any of them. */
+    public List<String> objections() {
+        List<String> outages = outages();
+        return Stream.of(
+                        outages,
+                        outages.isEmpty() ? List.<String>of() : unreachable(),
+                        impact.removals.stream()
+                                .filter(this::mayHaveTraffic)
+                                .map(this::describe)
+                                .toList())
+                .flatMap(List::stream)
+                .toList();
+    }
+
     /** Returns the names that acknowledge the removals: the widest ones if there are too many to read. */
     private static List<String> names(List<Removal> removals) {
         return removals.stream()

@@ -2,6 +2,7 @@ package io.headgate.rollout.probation;
 
 import io.headgate.base.Sha256;
 import io.headgate.configuration.ConfigResult;
+import io.headgate.configuration.model.AdminConfig;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.EndpointConfig;
 import io.headgate.configuration.model.PoolConfig;
@@ -22,8 +23,11 @@ record ConfigFileVersion(String text, ConfigResult.Valid read) {
         return read.configuration();
     }
 
-    /** Returns this version with the drains of a later one: the drains of its sites, and its drained endpoints. */
-    ConfigFileVersion withDrainsOf(Configuration later) {
+    /**
+     * Returns this configuration with the parts of a later one that never wait for a probation and outlast a rollback:
+     * the drains of its sites, its drained endpoints and its admin tokens.
+     */
+    Configuration withUrgentPartsOf(Configuration later) {
         Map<String, SiteConfig> sites =
                 later.sites().stream().collect(Collectors.toMap(SiteConfig::name, site -> site));
         Map<String, PoolConfig> pools =
@@ -36,7 +40,13 @@ record ConfigFileVersion(String text, ConfigResult.Valid read) {
                 .with(configuration().pools().stream()
                         .map(pool -> withDrainsOf(pool, pools.getOrDefault(pool.name(), pool)))
                         .toList());
-        return new ConfigFileVersion(text, new ConfigResult.Valid(drained, read.warnings()));
+        AdminConfig admin = drained.admin();
+        AdminConfig laterAdmin = later.admin();
+        // Without tokens, this version's addresses could be open to every client.
+        return admin == null || laterAdmin == null || laterAdmin.tokens().isEmpty()
+                ? drained
+                : drained.withAdmin(new AdminConfig(
+                        admin.source(), admin.bind(), admin.certificate(), laterAdmin.tokens(), admin.console()));
     }
 
     /** Never drains a whole pool, because the replacements for its endpoints may be only in the later version. */

@@ -32,7 +32,7 @@ record FileChange(List<ConfigObjectId> staged, List<ConfigObjectId> irreversible
     private static final Set<String> DRAINABLE_KINDS = Set.of("sites", "pools");
     private static final Set<String> DRAIN_KEYS = Set.of("drain", "drained");
 
-    /** Traffic says nothing about the admin endpoint, and an outage must not bring a revoked token back. */
+    /** Traffic says nothing about the admin endpoint. */
     private static final ConfigObjectId ADMIN = new ConfigObjectId("admin", "");
 
     static FileChange between(ConfigFileVersion accepted, ConfigFileVersion next) {

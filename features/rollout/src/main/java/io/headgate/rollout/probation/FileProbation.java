@@ -100,9 +100,10 @@ final class FileProbation {
     private boolean admit(String text, ConfigResult result) throws IOException {
         ProbationMachine state = state();
         boolean isKnown = state.concerns(ConfigFileVersion.hashOf(text));
-        ConfigFileVersion version = result instanceof ConfigResult.Valid valid ? new ConfigFileVersion(text, valid) : null;
+        ConfigFileVersion version =
+                result instanceof ConfigResult.Valid valid ? new ConfigFileVersion(text, valid) : null;
         if (version != null) {
-            served.keepDrainsOf(version);
+            served.keepUrgentPartsOf(version);
             if (isKnown && promotion != null) {
                 return promote(version, state, promotion);
             }

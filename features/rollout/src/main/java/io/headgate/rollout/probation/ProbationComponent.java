@@ -140,7 +140,7 @@ public final class ProbationComponent implements NodeComponent, ConfigReloader.G
         return execute(rollout, () -> probation.promote(operator, isFull));
     }
 
-    /** Returns to the accepted configuration, and keeps the file of a rollout inactive. Throws as {@link #promote} does. */
+    /** Rolls the file of a running rollout back. Throws as {@link #promote} does. */
     public RolloutView abort(long rollout, String operator) throws InterruptedException, TimeoutException {
         return execute(rollout, () -> probation.abort(operator));
     }

@@ -94,7 +94,7 @@ record ProbationMachine(@Nullable String accepted, @Nullable Rollout rollout, bo
         return new ProbationMachine(accepted, next, /* isHeld= */ false);
     }
 
-    /** Ends the rollout against its file, which stays inactive until another rollout starts or an operator promotes it. */
+    /** Ends the rollout against its file, which stays inactive until it is promoted or another rollout starts. */
     ProbationMachine held(Kind kind, String reason, List<RolloutResult.Evidence> evidence, Instant now) {
         var result = new RolloutResult(kind, reason, evidence, 0, RolloutResult.timeOf(now));
         return new ProbationMachine(accepted, latest().ended(result), /* isHeld= */ true);

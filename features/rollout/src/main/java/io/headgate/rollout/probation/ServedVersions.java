@@ -8,7 +8,6 @@ import io.headgate.rollout.state.Rollout;
 import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,8 +23,8 @@ final class ServedVersions {
     /** The version that is served in place of the accepted one; null for none. */
     private @Nullable ConfigFileVersion candidate;
 
-    /** The last valid configuration in the file, whose drains apply whichever version is served. */
-    private @Nullable Configuration drains;
+    /** The last valid configuration in the file, whose drains and tokens apply whichever version is served. */
+    private @Nullable Configuration latest;
 
     /** Null until a version is served, and while the accepted one has no policy. */
     private @Nullable ProbationAnalysis analysis;
@@ -43,8 +42,8 @@ final class ServedVersions {
         return candidate != null;
     }
 
-    void keepDrainsOf(ConfigFileVersion version) {
-        drains = version.configuration();
+    void keepUrgentPartsOf(ConfigFileVersion version) {
+        latest = version.configuration();
     }
 
     /** Reads a text in place of the file's. */
@@ -162,8 +161,8 @@ final class ServedVersions {
     }
 
     private void activate(ConfigFileVersion version) throws IOException {
-        ConfigFileVersion drained = drains == null ? version : version.withDrainsOf(drains);
-        Optional<String> problem = node.reloader().tryActivate(drained.configuration());
+        Optional<String> problem = node.reloader()
+                .tryActivate(latest == null ? version.configuration() : version.withUrgentPartsOf(latest));
         if (problem.isPresent()) {
             throw new IOException(problem.get());
         }
