@@ -1,5 +1,6 @@
 package io.headgate.rollout.probation;
 
+import io.headgate.base.Attempt;
 import io.headgate.component.NodeComponent;
 import io.headgate.component.StatusRows;
 import io.headgate.configuration.ConfigReloader;
@@ -55,11 +56,15 @@ public final class ProbationComponent implements NodeComponent, ConfigReloader.G
 
     @Override
     public boolean admit(ConfigResult read) {
-        try {
-            return probation.admit(read);
-        } finally {
-            publish();
-        }
+        boolean isActive = switch (Attempt.at(() -> probation.admit(read))) {
+            case Attempt.Made<Boolean>(var result) -> result;
+            case Attempt.Failed<Boolean>(var why) -> {
+                node.reloader().reject(List.of(why));
+                yield false;
+            }
+        };
+        publish();
+        return isActive;
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.headgate.rollout.state.Rollout;
 import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -7,7 +7,7 @@ import io.headgate.base.PrivateFiles;
 import io.headgate.configuration.model.EndpointConfig;
 import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.model.SiteConfig;
-import io.headgate.configuration.model.Transport;
+import io.headgate.configuration.model.ListenerConfig.Transport;
 import io.headgate.pki.CertificateIssuer;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.rollout.state.RolloutView;
@@ -29,8 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class FileProbationTest {
     private static final String POLICY = "rollout: { bake: 20s }\n";
     private static final String LISTENER = "listeners: { web: { bind: '127.0.0.1:8080' } }\n";
-    private static final String TLS =
-            "listeners: { web: { bind: '127.0.0.1:8443', certificates: [{ cert: %1$s.pem, key: %1$s.key }] } }\n";
+    private static final String TLS = "listeners: { web: { bind: '127.0.0.1:8443', protocol: https,"
+            + " certificates: [{ cert: %1$s.pem, key: %1$s.key }] } }\n";
     private static final String QUOTA = "limits: { monthly: { key: 'header:x-key', quota: 1000/month } }\n";
 
     private Path file;
