@@ -205,7 +205,8 @@ public record Configuration(
                 listeners,
                 hosts,
                 pools,
-                rollout);
+                rollout,
+                canaries);
     }
 
     /** The pool of that name. Linear time. */

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.headgate.base.PrivateFiles;
 import io.headgate.configuration.model.EndpointConfig;
+import io.headgate.configuration.model.ListenerConfig.Transport;
 import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.model.SiteConfig;
-import io.headgate.configuration.model.ListenerConfig.Transport;
 import io.headgate.pki.CertificateIssuer;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.rollout.state.RolloutView;
