@@ -9,21 +9,13 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/** A carried zone file that an editor reads from its text in the store. Immutable. */
-public final class StoredZoneFile implements ZoneFile.Text {
-    private final String name;
-    private final Map<String, String> texts;
-
-    private StoredZoneFile(String name, Map<String, String> texts) {
-        this.name = name;
-        this.texts = texts;
-    }
-
-    /**
-     * Returns the carried file for which a {@link FileCollector} has given out a path.
-     *
-     * @param texts the texts of the carried files, by name
-     */
+/**
+ * A carried zone file that an editor reads from its text in the store.
+ *
+ * @param texts the texts of the carried files, by name
+ */
+public record StoredZoneFile(String name, Map<String, String> texts) implements ZoneFile.Text {
+    /** Returns the carried file for which a {@link FileCollector} has given out a path. */
     public static Optional<ZoneFile.Text> find(Path path, Map<String, String> texts) {
         return texts.keySet().stream()
                 .filter(name -> FileCollector.onTheNodes(name).equals(path))
@@ -33,11 +25,6 @@ public final class StoredZoneFile implements ZoneFile.Text {
 
     private Optional<CarriedFile> file() {
         return Optional.ofNullable(texts.get(name)).flatMap(CarriedFile::parse).filter(file -> file.keyId() == null);
-    }
-
-    @Override
-    public String name() {
-        return name;
     }
 
     @Override

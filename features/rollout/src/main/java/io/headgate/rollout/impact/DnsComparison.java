@@ -9,6 +9,7 @@ import io.headgate.dns.zone.ZoneFile;
 import io.headgate.rollout.impact.Removal.Measure;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -70,7 +71,10 @@ final class DnsComparison {
         if (after == null) {
             removals.add(ofAllZones("the DNS server", before));
         } else {
-            before.zones().forEach(this::compare);
+            Set<DnsName> known =
+                    before.zones().stream().map(zone -> zone.zone().apex()).collect(Collectors.toSet());
+            boolean hasNewZone = !known.containsAll(nextZones.keySet());
+            before.zones().forEach(zone -> compare(zone, hasNewZone));
         }
     }
 
@@ -102,7 +106,8 @@ final class DnsComparison {
                         .toList());
     }
 
-    private void compare(ZoneConfig zone) {
+    /** @param hasNewZone whether names may have moved into another zone */
+    private void compare(ZoneConfig zone, boolean hasNewZone) {
         DnsName apex = zone.zone().apex();
         ZoneConfig successor = zoneOf(apex);
         if (successor == null) {
@@ -111,6 +116,9 @@ final class DnsComparison {
                     List.of(ALL + "/" + apex.withoutDot(), ALL),
                     Measure.SECONDS_SINCE_QUERY,
                     List.of(RecentTraffic.zoneKey(apex))));
+            return;
+        }
+        if (!hasNewZone && isUnchanged(zone, successor)) {
             return;
         }
         Content before = content(zone, stable);
@@ -136,6 +144,18 @@ final class DnsComparison {
             });
         }
         removals.addAll(found.values());
+    }
+
+    /** Saves visiting the names of a large zone for a change of something else. */
+    private boolean isUnchanged(ZoneConfig before, ZoneConfig after) {
+        Path file = before.file();
+        return before.zone().hasSameRecords(after.zone())
+                && Objects.equals(file, after.file())
+                && (file == null
+                        || !before.isFileElsewhere()
+                        || stable.zoneFiles()
+                                .apply(file)
+                                .equals(next.zoneFiles().apply(file)));
     }
 
     private void noteUnchecked(ZoneConfig zone) {

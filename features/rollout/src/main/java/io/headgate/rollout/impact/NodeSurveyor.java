@@ -28,6 +28,9 @@ public final class NodeSurveyor implements AutoCloseable {
     private final RecentTraffic traffic = new RecentTraffic(System.nanoTime());
     private @Nullable Configuration active;
 
+    /** Outlives the DNS server, whose removal is surveyed afterwards if it applies directly. Guarded by this. */
+    private @Nullable RecentQueries lastQueries;
+
     /**
      * @param node names this node in reports
      * @param queries supplies null while the node serves no DNS
@@ -51,7 +54,9 @@ public final class NodeSurveyor implements AutoCloseable {
     /** Reads the counters of the active routes, which {@code next} may renumber or remove. */
     public synchronized void beforeSwap(Configuration next) {
         if (active != null
-                && !(active.hosts().equals(next.hosts()) && active.listeners().equals(next.listeners()))) {
+                && !(active.hosts().equals(next.hosts())
+                        && active.listeners().equals(next.listeners())
+                        && (active.dns() == null || next.dns() != null))) {
             sample();
         }
     }
@@ -69,6 +74,8 @@ public final class NodeSurveyor implements AutoCloseable {
     }
 
     private synchronized void sample() {
+        RecentQueries current = queries.get();
+        lastQueries = current == null ? lastQueries : current;
         if (active != null) {
             traffic.sample(active, stats.get(), System.nanoTime());
         }
@@ -99,9 +106,9 @@ public final class NodeSurveyor implements AutoCloseable {
             sample();
         }
         long nowNanos = System.nanoTime();
-        RecentQueries recent = queries.get();
+
         Map<String, Long> found = new HashMap<>();
-        keys.forEach(key -> traffic.of(key, recent, nowNanos).ifPresent(value -> found.put(key, value)));
+        keys.forEach(key -> traffic.of(key, lastQueries, nowNanos).ifPresent(value -> found.put(key, value)));
         return new NodeFindings(node, site, probes, traffic.seconds(nowNanos), found);
     }
 

@@ -176,6 +176,11 @@ public final class Zone {
         return Optional.empty();
     }
 
+    /** Returns whether another zone was compiled from the same records and host names, in the same order. */
+    public boolean hasSameRecords(Zone other) {
+        return Arrays.equals(arena, other.arena);
+    }
+
     /** The answers that a name has, in ascending order of their use to a client. */
     public enum Presence {
         ABSENT,
