@@ -50,15 +50,15 @@ final class EndpointProber {
      *
      * @param policy restricts Unix sockets, as it does those of the node's configuration
      */
-    Map<String, ProbeResult> probe(List<String> addresses, ExposurePolicy policy) throws InterruptedException {
-        Map<String, ProbeResult> results = new ConcurrentHashMap<>();
+    Map<String, Reachability> probe(List<String> addresses, ExposurePolicy policy) throws InterruptedException {
+        Map<String, Reachability> results = new ConcurrentHashMap<>();
         Queue<String> waiting = new ConcurrentLinkedQueue<>(addresses);
         List<Callable<Boolean>> workers = new ArrayList<>();
         while (workers.size() < Math.min(MAX_CONCURRENT, addresses.size())) {
             workers.add(() -> {
                 String address;
                 while (!Thread.currentThread().isInterrupted() && (address = waiting.poll()) != null) {
-                    ProbeResult result = probe(address, policy);
+                    Reachability result = probe(address, policy);
                     if (result != null && !Thread.currentThread().isInterrupted()) {
                         results.put(address, result);
                     }
@@ -71,13 +71,13 @@ final class EndpointProber {
     }
 
     /** Returns null if the result says nothing about the endpoint. */
-    private static @Nullable ProbeResult probe(String written, ExposurePolicy policy) {
+    private static @Nullable Reachability probe(String written, ExposurePolicy policy) {
         var scalar = new YamlNode.Scalar(
                 SourcePosition.wholeFile("a survey"), YamlNode.ScalarKind.TEXT, written, /* contentColumns= */ 0);
         var value = new YamlValue(scalar, "address", new ProblemCollector());
         EndpointAddress address = AddressReader.endpoint(value);
         if (address == null) {
-            return ProbeResult.NOT_ALLOWED;
+            return Reachability.NOT_ALLOWED;
         }
         Path socket = address.socket();
         if (socket == null) {
@@ -87,26 +87,26 @@ final class EndpointProber {
                         && socket.equals(socket.normalize())
                         && new ExposureGuard(policy).allowsSocket(socket, value)
                 ? connect(socket)
-                : ProbeResult.NOT_ALLOWED;
+                : Reachability.NOT_ALLOWED;
     }
 
-    private static ProbeResult connect(Path socket) {
+    private static Reachability connect(Path socket) {
         try (var _ = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
-            return ProbeResult.REACHABLE;
+            return Reachability.REACHABLE;
         } catch (IOException e) {
             return failure(e);
         }
     }
 
-    private static @Nullable ProbeResult connect(String host, int port) {
+    private static @Nullable Reachability connect(String host, int port) {
         try {
             return connect(InetAddress.ofLiteral(host), port);
         } catch (IllegalArgumentException _) {
             LookupResult found = HostNameResolver.ofMachine().find(host);
-            ProbeResult result = found.ipv4() == null || found.ipv6() == null ? null : ProbeResult.UNKNOWN_NAME;
+            Reachability result = found.ipv4() == null || found.ipv6() == null ? null : Reachability.UNKNOWN_NAME;
             for (InetAddress address : found.addresses()) {
                 result = connect(address, port);
-                if (result == ProbeResult.REACHABLE || Thread.currentThread().isInterrupted()) {
+                if (result == Reachability.REACHABLE || Thread.currentThread().isInterrupted()) {
                     break;
                 }
             }
@@ -114,21 +114,21 @@ final class EndpointProber {
         }
     }
 
-    private static ProbeResult connect(InetAddress address, int port) {
+    private static Reachability connect(InetAddress address, int port) {
         try (SocketChannel channel = SocketChannel.open()) {
             channel.socket().connect(new InetSocketAddress(address, port), CONNECT_MILLIS);
-            return ProbeResult.REACHABLE;
+            return Reachability.REACHABLE;
         } catch (IOException e) {
             return failure(e);
         }
     }
 
-    private static ProbeResult failure(IOException cause) {
+    private static Reachability failure(IOException cause) {
         return switch (cause) {
-            case ConnectException _ -> ProbeResult.REFUSED;
-            case SocketTimeoutException _ -> ProbeResult.TIMED_OUT;
-            case NoRouteToHostException _ -> ProbeResult.NO_ROUTE;
-            default -> ProbeResult.FAILED;
+            case ConnectException _ -> Reachability.REFUSED;
+            case SocketTimeoutException _ -> Reachability.TIMED_OUT;
+            case NoRouteToHostException _ -> Reachability.NO_ROUTE;
+            default -> Reachability.FAILED;
         };
     }
 }

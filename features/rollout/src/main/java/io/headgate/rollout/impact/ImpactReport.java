@@ -173,17 +173,17 @@ public final class ImpactReport {
         return count + " " + noun + (count == 1 ? "" : "s");
     }
 
-    private static @Nullable ProbeResult result(NodeFindings node, Target target) {
+    private static @Nullable Reachability result(NodeFindings node, Target target) {
         return target.address() == null ? null : node.probes().get(target.address());
     }
 
     private List<String> unreachable() {
         List<String> lines = new ArrayList<>();
         for (Target target : impact.added) {
-            Map<ProbeResult, List<String>> nodes = new EnumMap<>(ProbeResult.class);
+            Map<Reachability, List<String>> nodes = new EnumMap<>(Reachability.class);
             for (NodeFindings node : findings) {
-                ProbeResult result = result(node, target);
-                if (result != null && result != ProbeResult.REACHABLE) {
+                Reachability result = result(node, target);
+                if (result != null && result != Reachability.REACHABLE) {
                     nodes.computeIfAbsent(result, _ -> new ArrayList<>()).add(node.node());
                 }
             }
@@ -216,12 +216,12 @@ public final class ImpactReport {
     private static boolean isCutOff(Switch change, String site, List<NodeFindings> nodes) {
         boolean works = change.before().isEmpty()
                 || nearest(change.before(), site).stream()
-                        .anyMatch(target -> results(nodes, target).contains(ProbeResult.REACHABLE));
+                        .anyMatch(target -> results(nodes, target).contains(Reachability.REACHABLE));
         return works
                 && !change.after().isEmpty()
                 && nearest(change.after(), site).stream()
                         .map(target -> results(nodes, target))
-                        .allMatch(results -> !results.isEmpty() && !results.contains(ProbeResult.REACHABLE));
+                        .allMatch(results -> !results.isEmpty() && !results.contains(Reachability.REACHABLE));
     }
 
     /** Returns the endpoints at a site, or all if it has none. */
@@ -232,7 +232,7 @@ public final class ImpactReport {
         return near.isEmpty() ? targets : near;
     }
 
-    private static List<ProbeResult> results(List<NodeFindings> nodes, Target target) {
+    private static List<Reachability> results(List<NodeFindings> nodes, Target target) {
         return nodes.stream()
                 .flatMap(node -> Stream.ofNullable(result(node, target)))
                 .toList();

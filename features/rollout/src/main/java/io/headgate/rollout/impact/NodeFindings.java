@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param traffic as {@link Removal.Measure} describes it, for the requested keys that had any
  */
 record NodeFindings(
-        String node, @Nullable String site, Map<String, ProbeResult> probes, long seconds, Map<String, Long> traffic) {
+        String node, @Nullable String site, Map<String, Reachability> probes, long seconds, Map<String, Long> traffic) {
     NodeFindings {
         Objects.requireNonNull(node);
         probes = Map.copyOf(probes);

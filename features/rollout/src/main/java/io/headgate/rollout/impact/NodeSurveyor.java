@@ -95,13 +95,13 @@ public final class NodeSurveyor implements AutoCloseable {
     }
 
     NodeFindings answer(SurveyRequest request) throws InterruptedException {
-        Map<String, ProbeResult> probes = request.probers().contains(node)
+        Map<String, Reachability> probes = request.probers().contains(node)
                 ? new EndpointProber(executor).probe(request.addresses(), policy.get())
                 : Map.of();
         return withTraffic(probes, request.trafficKeys());
     }
 
-    private synchronized NodeFindings withTraffic(Map<String, ProbeResult> probes, List<String> keys) {
+    private synchronized NodeFindings withTraffic(Map<String, Reachability> probes, List<String> keys) {
         if (!keys.isEmpty()) {
             sample();
         }

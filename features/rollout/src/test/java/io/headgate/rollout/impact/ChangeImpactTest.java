@@ -50,7 +50,7 @@ final class ChangeImpactTest {
         return SITES + routes("{ pool: api }") + "pools: { api: { endpoints: " + endpoints + " } }\n";
     }
 
-    private static NodeFindings probed(String site, Map<String, ProbeResult> probes) {
+    private static NodeFindings probed(String site, Map<String, Reachability> probes) {
         return new NodeFindings(site + "-1", site, probes, 600, Map.of());
     }
 
@@ -138,10 +138,10 @@ final class ChangeImpactTest {
     void onlyASiteThatLosesItsLastReachableEndpointRejectsARollout() {
         ChangeImpact impact = between(
                 pool("{ east: ['e.test:1'], west: ['w.test:1'] }"), pool("{ east: ['e.test:2'], west: ['w.test:2'] }"));
-        Map<String, ProbeResult> probes = impact.addresses()
+        Map<String, Reachability> probes = impact.addresses()
                 .collect(Collectors.toMap(
                         address -> address,
-                        address -> address.equals("e.test:1") ? ProbeResult.REACHABLE : ProbeResult.REFUSED));
+                        address -> address.equals("e.test:1") ? Reachability.REACHABLE : Reachability.REFUSED));
         var report = new ImpactReport(impact, List.of(probed("east", probes), probed("west", probes)), List.of());
 
         assertThatThrownBy(() -> report.check(List.of(), false))
@@ -154,7 +154,7 @@ final class ChangeImpactTest {
     void anEndpointWithoutAResultOnlyWarns() {
         ChangeImpact impact = between(pool("['e.test:1']"), pool("['e.test:2']"));
         var report =
-                new ImpactReport(impact, List.of(probed("east", Map.of("e.test:1", ProbeResult.REACHABLE))), List.of());
+                new ImpactReport(impact, List.of(probed("east", Map.of("e.test:1", Reachability.REACHABLE))), List.of());
 
         report.check(List.of(), false);
         assertThat(report.warnings()).singleElement().asString().startsWith("could not check");
@@ -164,7 +164,7 @@ final class ChangeImpactTest {
     void aRouteThatMovesIsProbedAtBothPools() {
         String pools = "pools: { a: { endpoints: ['a.test:1'] }, b: { endpoints: ['b.test:1'] } }";
         ChangeImpact impact = between(routes("{ pool: a }") + pools, routes("{ pool: b }") + pools);
-        var probes = Map.of("a.test:1", ProbeResult.REACHABLE, "b.test:1", ProbeResult.TIMED_OUT);
+        var probes = Map.of("a.test:1", Reachability.REACHABLE, "b.test:1", Reachability.TIMED_OUT);
 
         assertThat(impact.addresses()).containsExactly("b.test:1", "a.test:1");
         assertThat(new ImpactReport(impact, List.of(probed("east", probes)), List.of()).warnings())

@@ -288,11 +288,11 @@ final class FleetSurveyTest {
                             .probes())
                     .isEqualTo(Map.of(
                             "unix:" + open,
-                            ProbeResult.REACHABLE,
+                            Reachability.REACHABLE,
                             "unix:" + closed,
-                            ProbeResult.NOT_ALLOWED,
+                            Reachability.NOT_ALLOWED,
                             "no port",
-                            ProbeResult.NOT_ALLOWED));
+                            Reachability.NOT_ALLOWED));
             assertThat(diff(request(pool(ports.up, "unix:" + open)))).isEmpty();
             assertThat(diff(request(pool(ports.up, "unix:s"))))
                     .singleElement()

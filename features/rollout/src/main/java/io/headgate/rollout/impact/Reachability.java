@@ -1,7 +1,7 @@
 package io.headgate.rollout.impact;
 
 /** The result of one attempt to connect. It carries nothing that the endpoint has sent. */
-enum ProbeResult {
+enum Reachability {
     REACHABLE("reachable"),
     REFUSED("connection refused"),
     TIMED_OUT("connection timed out"),
@@ -12,7 +12,7 @@ enum ProbeResult {
 
     private final String words;
 
-    ProbeResult(String words) {
+    Reachability(String words) {
         this.words = words;
     }
 
