@@ -14,7 +14,7 @@ public final class ChangeImpact {
     final List<String> unchecked;
 
     ChangeImpact(ComparedConfig stable, ComparedConfig next) {
-        var routes = new RouteComparison(stable.configuration(), next.configuration());
+        var routes = new HostComparison(stable.configuration(), next.configuration());
         var dns = new DnsComparison(stable, next);
         var pools = new PoolComparison(stable, next, routes.moves());
         removals = Stream.concat(routes.removals().stream(), dns.removals().stream())

@@ -38,7 +38,7 @@ final class PoolComparison {
     private final List<Target> added = new ArrayList<>();
     private final List<Switch> switches = new ArrayList<>();
 
-    PoolComparison(ComparedConfig stable, ComparedConfig next, List<RouteComparison.Move> moves) {
+    PoolComparison(ComparedConfig stable, ComparedConfig next, List<HostComparison.Move> moves) {
         Map<String, PoolConfig> before = probeable(stable.configuration());
         Map<String, PoolConfig> after = probeable(next.configuration());
         Map<String, Set<String>> known = new HashMap<>();
@@ -57,7 +57,7 @@ final class PoolComparison {
                 }
             }
         }
-        for (RouteComparison.Move move : moves) {
+        for (HostComparison.Move move : moves) {
             PoolConfig pool = after.get(move.to());
             if (pool != null && isStatic(pool)) {
                 boolean isKnown = move.from().stream().allMatch(name -> isStatic(before.get(name)));

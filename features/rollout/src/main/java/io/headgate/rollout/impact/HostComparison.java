@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A route or host that existed before does not replace a removed one, although it may now get its requests: a
  * catch-all would otherwise hide every removal.
  */
-final class RouteComparison {
+final class HostComparison {
     /** A route or listener whose clients go to the pool {@code to}, which they did not before. */
     record Move(String subject, List<String> from, String to) {}
 
@@ -40,7 +40,7 @@ final class RouteComparison {
     private final Set<HostPattern> stableNames = new HashSet<>();
     private final Map<HostPattern, List<HostConfig>> nextHosts = new HashMap<>();
 
-    RouteComparison(Configuration stable, Configuration next) {
+    HostComparison(Configuration stable, Configuration next) {
         stable.listeners().forEach(listener -> stablePorts.put(listener.name(), port(listener)));
         for (ListenerConfig listener : next.listeners()) {
             nextPorts.put(listener.name(), port(listener));
