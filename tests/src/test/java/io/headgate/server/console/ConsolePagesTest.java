@@ -125,6 +125,20 @@ class ConsolePagesTest {
         assertThat(fleet.logs()).doesNotContain("console: cannot");
     }
 
+    @Test
+    void theRolloutPageListsTheBackendCanaries() throws Exception {
+        fleet.apply("""
+            hosts:
+              next.example.com:
+                listeners: [web]
+                routes: [{ split: { api: 1, storefront: 0 }, canary: storefront }]
+            """, "a canary");
+
+        admin.await("rollout", "storefront api running 5%");
+
+        fleet.headgate("apply", "--remove", "hosts/next.example.com");
+    }
+
     private void runDrill() throws Exception {
         try (LiveCommand drill = fleet.startDrill(MARKUP)) {
             drill.await("Type yes or no");

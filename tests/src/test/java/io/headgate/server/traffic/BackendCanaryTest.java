@@ -122,6 +122,9 @@ final class BackendCanaryTest {
             assertThat(RunningStore.headgate("rollout", "status", "good", "--watch", "--admin", admin)
                             .exitCode())
                     .isZero();
+            assertThat(RunningStore.headgate("rollout", "status", "--admin", admin)
+                            .out())
+                    .containsPattern("bad +old +failed +0%");
             assertThat(node.ask("/metrics").body())
                     .contains(
                             "headgate_backend_canary_percent{canary=\"good\"} 100",

@@ -1,11 +1,13 @@
 package io.headgate.cli.rollout;
 
 import io.headgate.cli.StoreClientOptions;
+import io.headgate.rollout.split.BackendCanary;
 import io.headgate.rollout.state.RolloutResult;
 import io.headgate.rollout.state.RolloutView;
 import io.headgate.telemetry.DisplayText;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import picocli.CommandLine;
@@ -18,9 +20,14 @@ record NodeRolloutClient(StoreClientOptions output, RolloutNodeOptions.Session n
 
     /** Prints the latest rollout. With {@code isWatching}, waits for its end, and fails unless it is promoted. */
     int status(boolean isWatching) throws IOException, InterruptedException {
-        RolloutView view = node.find(PATH, RolloutView.class).orElse(null);
+        List<BackendCanary> canaries = CanaryClient.all(node);
+        // A standalone node can have canaries without a rollout policy.
+        RolloutView view = (canaries.isEmpty()
+                        ? node.find(PATH, RolloutView.class)
+                        : node.findIfUsed(PATH, RolloutView.class))
+                .orElse(null);
         if (view == null) {
-            CanaryClient.printWith(output, "no rollout has run yet\n", Map.of(), CanaryClient.all(node));
+            CanaryClient.printWith(output, "no rollout has run yet\n", Map.of(), canaries);
             return CommandLine.ExitCode.OK;
         }
         String printed = "";

@@ -60,6 +60,12 @@ final class RolloutNodeOptions {
             return reply.status() == 404 ? Optional.empty() : Optional.of(parse(reply, type));
         }
 
+        /** Like {@link #find}, but also returns nothing if the node does not use the route's feature. */
+        <T> Optional<T> findIfUsed(String path, Class<T> type) throws IOException {
+            AdminClient.Reply reply = client.get(path);
+            return reply.status() == 404 || reply.status() == 409 ? Optional.empty() : Optional.of(parse(reply, type));
+        }
+
         <T> T post(String path, Class<T> type) throws IOException {
             return parse(client.post(path), type);
         }

@@ -41,6 +41,7 @@ public final class FleetSnapshot {
             "kubernetes_notices",
             "fleet_sites",
             "writers",
+            "backend_canaries",
             "tasks",
             "drills");
 

@@ -5,6 +5,7 @@ import io.headgate.console.data.AttentionItem;
 import io.headgate.console.data.DataRow;
 import io.headgate.console.data.FleetSnapshot;
 import io.headgate.console.data.Href;
+import io.headgate.console.data.RowGroup;
 import io.headgate.console.data.RunbookSection;
 import io.headgate.console.data.StatusLevel;
 import io.headgate.console.view.Banner;
@@ -43,14 +44,31 @@ final class RolloutPage {
             view.add(ConfigurationPages.tabs(request));
         }
         if (rollout == null) {
-            return view.add(new Banner(StatusLevel.NEUTRAL, "No rollout has run yet."));
+            return view.add(new Banner(StatusLevel.NEUTRAL, "No rollout has run yet."))
+                    .addUnlessEmpty(canaries(request));
         }
         return view.buttons(actions(request, rollout))
                 .add(new Banner(level(rollout.state()), sentence(rollout.summary())))
                 .add(facts(request, rollout))
                 .addUnlessEmpty(evidence(request, rollout))
                 .addUnlessEmpty(stages(request, rollout))
-                .addUnlessEmpty(nodes(request, rollout));
+                .addUnlessEmpty(nodes(request, rollout))
+                .addUnlessEmpty(canaries(request));
+    }
+
+    /** A canary has several rows while nodes disagree about it, as when one of them has lost the store. */
+    private static DataTable<RowGroup> canaries(PageRequest request) throws InterruptedException {
+        List<DataRow> rows = request.fleet().rows().rows("backend_canaries");
+        return new DataTable<>("Backend canaries", RowGroup.of(rows, "name", "state", "percent"))
+                .paged(request.self(), "canaries")
+                .keyedBy(row -> row.text("name") + " " + row.text("state") + " " + row.text("percent"))
+                .column("Canary", row -> Cell.of(row.text("name")))
+                .column("Old pool", row -> Cell.of(row.text("old_pool")))
+                .column("State", row -> Cell.badge(level(row.text("state")), row.text("state")))
+                .number("Share", row -> Cell.of(row.first().count("percent") + "%"))
+                .column("Reason", row -> Cell.of(row.anyText("reason")))
+                .column("Evidence", row -> Cell.of(String.join("; ", row.first().texts("evidence"))))
+                .column("Nodes", row -> Cell.of(row.nodes()));
     }
 
     /** Adds a banner and a link to a page while a rollout runs. It needs no store. */
@@ -104,7 +122,7 @@ final class RolloutPage {
         return switch (state) {
             case "promoted" -> StatusLevel.GOOD;
             case "paused" -> StatusLevel.WARNING;
-            case "rolled-back" -> StatusLevel.BAD;
+            case "rolled-back", "failed" -> StatusLevel.BAD;
             default -> StatusLevel.NEUTRAL;
         };
     }
