@@ -41,7 +41,8 @@ class SecurityPageTest {
             entry(
                     "An object in the store",
                     "CarriedFilesTest anObjectInTheStoreSelectsNoFileOfTheOperatorAndGainsNoUse"),
-            entry("Only machines that serve", "EnrolmentServiceTest onlyAMachineThatServesTrafficGetsTheSealingKeys"),
+            entry("Pausing or aborting", "ConfigApiTest aPolicyStagesAChangeThatOnlyAnAdminMayPromote"),
+entry("Only machines that serve", "EnrolmentServiceTest onlyAMachineThatServesTrafficGetsTheSealingKeys"),
             entry("`cluster init` rejects", "ClusterInitRejectionTest otherStoresAreRejected"),
             entry("Every admin API path", "ConfigApiTest whoMayNotIsToldWhatItTakesAndNothingChanges"),
             entry("Without `admin.tokens`, the", "NodeAdminTest onlyReadingIsAllowed"),

@@ -28,6 +28,12 @@ public record FailureTally(long total, long failed) {
         return total == 0 ? 0 : (double) failed / total;
     }
 
+    /** Returns whether it has more failures than chance explains at this rate, by three standard deviations and two. */
+    public boolean exceeds(double usualRate) {
+        double expected = usualRate * total;
+        return failed > expected + 3 * Math.sqrt(expected) + 2;
+    }
+
     /** Returns text such as {@code 16 of 800 (2.0%)}. */
     public String words() {
         return String.format(Locale.ROOT, "%d of %d (%.1f%%)", failed, total, 100 * rate());

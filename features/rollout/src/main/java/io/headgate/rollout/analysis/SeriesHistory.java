@@ -70,15 +70,10 @@ final class SeriesHistory {
 
     private void remember(List<FailureTally> intervals, double usualRate) {
         for (FailureTally interval : intervals) {
-            if (!isBurst(interval, usualRate)) {
+            if (!interval.exceeds(usualRate)) {
                 past = past.plus(interval);
             }
         }
-    }
-
-    private static boolean isBurst(FailureTally interval, double usualRate) {
-        double expected = usualRate * interval.total();
-        return interval.failed() > expected + 3 * Math.sqrt(expected) + 2;
     }
 
     /** Forgets the evidence against a candidate that another has replaced. */
@@ -155,11 +150,11 @@ final class SeriesHistory {
     private double ratio(FailureTally reference, FailureTally counts, @Nullable SeriesHistory parent, double seconds) {
         double failures = counts.failed();
         if (model.cause() == SignalModel.Cause.CLIENT) {
-            failures = Math.clamp(perSecond(past.successes()) * seconds - counts.successes(), 0, failures);
+            failures = Math.clamp(perSecond(past.successes()) * seconds - (double) counts.successes(), 0, failures);
         } else if (past.total() == 0 && parent != null) {
             failures = Math.max(0, failures - INHERITED_FAILURES * parent.perSecond(parent.past.failed()) * seconds);
         }
-        return model.logLikelihoodRatio(reference, test.recent().rate(), counts.successes(), failures);
+        return model.logLikelihoodRatio(reference, test.recent().rate(), (double) counts.successes(), failures);
     }
 
     private double perSecond(long count) {

@@ -81,7 +81,7 @@ final class RouteComparison {
         double recentRate = Objects.requireNonNull(scores.get(signal)).recent().rate();
         double ratio = model.logLikelihoodRatio(reference, recentRate, canary.successes(), failures);
         references.put(signal, reference);
-        return old.rate() >= OUTAGE_RATE || isBurst(old, reference.rate())
+        return old.rate() >= OUTAGE_RATE || old.exceeds(reference.rate())
                 ? Math.min(ratio, model.logLikelihoodRatio(old, canary.successes(), failures))
                 : ratio;
     }
@@ -96,12 +96,7 @@ final class RouteComparison {
                 .sorted(Comparator.comparingDouble(FailureTally::rate))
                 .toList();
         double median = intervals.get(intervals.size() / 2).rate();
-        return intervals.stream().filter(each -> !isBurst(each, median)).reduce(FailureTally.ZERO, FailureTally::plus);
-    }
-
-    private static boolean isBurst(FailureTally interval, double usualRate) {
-        double expected = usualRate * interval.total();
-        return interval.failed() > expected + 3 * Math.sqrt(expected) + 2;
+        return intervals.stream().filter(each -> !each.exceeds(median)).reduce(FailureTally.ZERO, FailureTally::plus);
     }
 
     /** Returns the signals whose evidence has at least this strength. */

@@ -286,6 +286,9 @@ public final class ChangeSubmitter {
         Outcome outcome = editor.rollback(revision, base, force, attribution);
         List<String> notes = new ArrayList<>(notesOnDirect(outcome));
         aborted.map(Rollout::words).ifPresent(notes::add);
+        if (hasPolicy(outcome.before()) && !hasPolicy(outcome.after())) {
+            notes.add("revision " + revision + " has no rollout policy, so changes apply directly until you add one");
+        }
         return new Submission.Direct(outcome, notes);
     }
 }
