@@ -42,7 +42,7 @@ class SecurityPageTest {
                     "An object in the store",
                     "CarriedFilesTest anObjectInTheStoreSelectsNoFileOfTheOperatorAndGainsNoUse"),
             entry("Pausing or aborting", "ConfigApiTest aPolicyStagesAChangeThatOnlyAnAdminMayPromote"),
-entry("Only machines that serve", "EnrolmentServiceTest onlyAMachineThatServesTrafficGetsTheSealingKeys"),
+            entry("Only machines that serve", "EnrolmentServiceTest onlyAMachineThatServesTrafficGetsTheSealingKeys"),
             entry("`cluster init` rejects", "ClusterInitRejectionTest otherStoresAreRejected"),
             entry("Every admin API path", "ConfigApiTest whoMayNotIsToldWhatItTakesAndNothingChanges"),
             entry("Without `admin.tokens`, the", "NodeAdminTest onlyReadingIsAllowed"),
