@@ -46,7 +46,7 @@ final class RolloutDirector implements Client<ClusterMessage, List<RolloutEvent>
     private final RolloutRepository rollouts;
     private final Queue<RolloutEvent> events;
     private int generation = RolloutFiles.FIRST_GENERATION;
-    private int runningCommands;
+    private int runningEvents;
     private @Nullable Trap commandTrap;
     private boolean isFinished;
 
@@ -91,7 +91,7 @@ final class RolloutDirector implements Client<ClusterMessage, List<RolloutEvent>
                 Strand.start(_ -> play(event));
             }
         }
-        await("commands end", () -> runningCommands == 0);
+        await("commands end", () -> runningEvents == 0);
         await("the rollout ends", this::hasEnded);
         world.isCalm = true;
         await(
@@ -128,7 +128,7 @@ final class RolloutDirector implements Client<ClusterMessage, List<RolloutEvent>
     }
 
     private void noteOrphans() {
-        if (runningCommands == 0 && rollouts.latest().filter(Rollout::running).isEmpty() && !isEmpty("candidate/")) {
+        if (rollouts.latest().filter(Rollout::running).isEmpty() && !isEmpty("candidate/")) {
             world.reach(RolloutSituation.ORPHAN);
         }
     }
@@ -181,6 +181,7 @@ final class RolloutDirector implements Client<ClusterMessage, List<RolloutEvent>
     private void play(RolloutEvent event) {
         Kind kind = event.kind();
         world.log(kind + " " + event.number());
+        runningEvents++;
         try {
             switch (kind) {
                 case OUTAGE -> world.outageEndNanos = world.nowNanos() + TrappedClient.INTERRUPTION.toNanos();
@@ -205,6 +206,7 @@ final class RolloutDirector implements Client<ClusterMessage, List<RolloutEvent>
                 world.reach(RolloutSituation.RIVAL);
             }
         }
+        runningEvents--;
     }
 
     /** Returns the leader or the {@link #canary}, if it is running. */
@@ -226,18 +228,15 @@ final class RolloutDirector implements Client<ClusterMessage, List<RolloutEvent>
     }
 
     private void command(RolloutEvent event) {
-        var process = new TrappedClient(environment, client, world, () -> runningCommands--);
+        var process = new TrappedClient(environment, client, world, () -> runningEvents--);
         if (commandTrap != null) {
             process.set(commandTrap);
             commandTrap = null;
         }
-        noteOrphans();
-        var operator = new RolloutOperator(environment, world, new StrandStore(environment, process), ++generation);
-        runningCommands++;
-        try {
-            operator.run(event.kind(), canary(event.number()));
-        } finally {
-            runningCommands--;
+        if (runningEvents == 1) {
+            noteOrphans();
         }
+        var operator = new RolloutOperator(environment, world, new StrandStore(environment, process), ++generation);
+        operator.run(event.kind(), canary(event.number()));
     }
 }
