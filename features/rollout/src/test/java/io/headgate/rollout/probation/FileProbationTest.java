@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -474,6 +475,7 @@ final class FileProbationTest {
     }
 
     @Test
+    @Tag("slow")
     void aLargeConfigurationIsSampledRarelyBetweenProbations() throws IOException {
         String routes = IntStream.range(0, 2_500)
                 .mapToObj(index -> "{ match: { path: /p" + index + " }, respond: {} },")
