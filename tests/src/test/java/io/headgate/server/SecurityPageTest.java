@@ -41,6 +41,7 @@ class SecurityPageTest {
             entry(
                     "An object in the store",
                     "CarriedFilesTest anObjectInTheStoreSelectsNoFileOfTheOperatorAndGainsNoUse"),
+            entry("Only a user that may apply", "StoreLoginTest onlyAUserThatMayApplyMakesNodesProbeAnAddress"),
             entry("Pausing or aborting", "ConfigApiTest aPolicyStagesAChangeThatOnlyAnAdminMayPromote"),
             entry("Only machines that serve", "EnrolmentServiceTest onlyAMachineThatServesTrafficGetsTheSealingKeys"),
             entry("`cluster init` rejects", "ClusterInitRejectionTest otherStoresAreRejected"),

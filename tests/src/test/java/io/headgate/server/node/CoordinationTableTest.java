@@ -53,6 +53,8 @@ import io.headgate.ratelimit.usage.UsageSeries;
 import io.headgate.ratelimit.usage.UsageSyncLoop;
 import io.headgate.rollout.analysis.AnalysisScope;
 import io.headgate.rollout.control.RolloutActions;
+import io.headgate.rollout.split.CanaryAction;
+import io.headgate.rollout.split.CanaryRepository;
 import io.headgate.rollout.state.Rollout;
 import io.headgate.rollout.state.RolloutRepository;
 import io.headgate.rollout.state.RolloutRequest;
@@ -135,6 +137,11 @@ class CoordinationTableTest {
                 }
                 case CONFIGURE -> configures(store);
                 case ROLL_OUT -> rollsOut(store);
+                case STEP_CANARY ->
+                    CanaryAction.PROMOTE
+                                    .apply(new CanaryRepository(store), "next", "", Instant.EPOCH)
+                                    .percent()
+                            > 0;
                 case ADMIT -> admits();
                 case DIVIDE -> divides(store);
                 case COUNT -> counts(store);

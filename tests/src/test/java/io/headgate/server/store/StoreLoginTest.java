@@ -22,6 +22,9 @@ import io.headgate.store.Store;
 import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -131,6 +134,31 @@ class StoreLoginTest {
         asRoot("user", "grant-role", "edge", "node");
         Await.until(
                 () -> "a second connection in " + node.said(), () -> node.said().split("is reachable", -1).length == 3);
+    }
+
+    @Test
+    void onlyAUserThatMayApplyMakesNodesProbeAnAddress() throws Exception {
+        endpoints = keep(RunningStore.in(directory.resolve("store"))).endpoint;
+        createUsers("node", "apply", "read-only");
+        etcdctl("auth", "enable");
+        ok("apply", "apply " + configuration("first"));
+        node("east", "node", FreePorts.next()).await("ready:");
+        ok("read-only", "wait");
+        var backend = keep(ServerSocketChannel.open());
+        backend.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)).configureBlocking(false);
+        Path change = Files.writeString(
+                directory.resolve("pool.yaml"),
+                "pools: { app: { endpoints: ['127.0.0.1:" + backend.socket().getLocalPort() + "'] } }");
+
+        assertThat(run("read-only", "diff " + change).err()).contains("only a user that may apply changes");
+        assertThat(backend.accept()).isNull();
+
+        Await.until("a probe", () -> {
+            run("apply", "diff " + change);
+            try (var probe = backend.accept()) {
+                return probe != null;
+            }
+        });
     }
 
     @Test
@@ -263,6 +291,7 @@ class StoreLoginTest {
                 "why site east",
                 "nodes",
                 "drill status",
+                "rollout status",
                 "wait",
                 "store member list")) {
             ok("read-only", command);

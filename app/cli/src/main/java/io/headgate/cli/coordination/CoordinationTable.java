@@ -61,6 +61,11 @@ public enum CoordinationTable {
             Needs.COMMITMENT,
             "one conditional transaction",
             "only on the side with a quorum; others revert after 10 s"),
+    STEP_CANARY(
+            "move a backend canary to its next step",
+            Needs.COMMITMENT,
+            "one conditional transaction",
+            "only on the side with a quorum; others stay at their step"),
     ADMIT(
             "admit a request under a global rate limit",
             "each node's leased share of the limit",
@@ -188,7 +193,7 @@ public enum CoordinationTable {
             case READ -> ConsistencyModel.LINEARIZABLE.of(StandardObjects.register(2));
             case WRITE, LOCK, DIVIDE, BAN, CLAIM_REFRESH, SCALE, ORDER_CERTIFICATE, DELIVER, ENROL, DRILL ->
                 ConsistencyModel.LINEARIZABLE.of(StandardObjects.lease());
-            case CONFIGURE, ROLL_OUT, PUBLISH -> ConsistencyModel.SEQUENTIAL.of(StandardObjects.log(3));
+            case CONFIGURE, ROLL_OUT, STEP_CANARY, PUBLISH -> ConsistencyModel.SEQUENTIAL.of(StandardObjects.log(3));
             case ADMIT -> StandardSpecifications.shares(2);
         };
     }

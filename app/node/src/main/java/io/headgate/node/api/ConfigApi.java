@@ -257,11 +257,11 @@ public final class ConfigApi implements NodeComponent {
                                 Parameter.optional(
                                         "rollout",
                                         Form.FLAG,
-                                        "Roll the change out in stages, even if the configuration has no rollout policy."),
+                                        "Roll the change out in stages, even without a rollout policy."),
                                 Parameter.optional(
                                         "emergency",
                                         Form.FLAG,
-                                        "Apply the change to all nodes at once, despite the policy or a running rollout."),
+                                        "Apply the change to all nodes at once, despite the policy or a rollout."),
                                 Parameter.optional(
                                         "ignore",
                                         Form.TEXT,
@@ -269,8 +269,8 @@ public final class ConfigApi implements NodeComponent {
                                 Parameter.optional(
                                         "allow-removal",
                                         Form.TEXT,
-                                        "Routes, hosts, listeners or DNS names that the rollout may remove although they"
-                                                + " have traffic, separated by commas."))
+                                        "Routes, hosts, listeners or DNS names that the rollout may remove although"
+                                                + " they have traffic, separated by commas."))
                         .accepting("A rollout has started. The change is not a revision until it is promoted")
                         .taking("A whole configuration or some of its objects, in the format of a configuration file"),
                 AdminRoute.post(

@@ -34,7 +34,11 @@ public enum CanaryAction {
         }
     }
 
-    /** @throws ConfigRejectedException if none of the canaries has this name */
+    /**
+     * Returns the canary with a name.
+     *
+     * @throws ConfigRejectedException if there is none
+     */
     public static BackendCanary find(List<BackendCanary> canaries, String name) {
         List<String> names = canaries.stream().map(BackendCanary::name).toList();
         if (!names.contains(name)) {

@@ -153,8 +153,8 @@ final class ChangeImpactTest {
     @Test
     void anEndpointWithoutAResultOnlyWarns() {
         ChangeImpact impact = between(pool("['e.test:1']"), pool("['e.test:2']"));
-        var report =
-                new ImpactReport(impact, List.of(probed("east", Map.of("e.test:1", Reachability.REACHABLE))), List.of());
+        var report = new ImpactReport(
+                impact, List.of(probed("east", Map.of("e.test:1", Reachability.REACHABLE))), List.of());
 
         report.check(List.of(), false);
         assertThat(report.warnings()).singleElement().asString().startsWith("could not check");

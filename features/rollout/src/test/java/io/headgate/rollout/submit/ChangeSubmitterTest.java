@@ -210,9 +210,35 @@ final class ChangeSubmitterTest {
         submit(GLOBAL_LIMIT);
         staged(submit(host("next")));
 
-        assertThat(ChangeSubmitter.rollback(store, editor(), 1, null, false, SIGNATURE).notes())
+        assertThat(ChangeSubmitter.rollback(store, editor(), 1, null, false, SIGNATURE)
+                        .notes())
                 .containsExactly(DIRECT, "rollout 1 is aborted: me@here rolled the configuration back");
         assertThat(staged(submit(host("next"))).number()).isEqualTo(2);
+    }
+
+    @Test
+    void aRollbackWarnsIfItRemovesThePolicy() {
+        submit(new EditRequest(new TreeMap<>(), Set.of(ConfigObjectId.ROLLOUT), false, null, false), Mode.BY_POLICY);
+        submit(POLICY);
+
+        assertThat(ChangeSubmitter.rollback(store, editor(), 2, null, false, SIGNATURE)
+                        .notes())
+                .containsExactly(
+                        DIRECT, "revision 2 has no rollout policy, so changes apply directly until you add one");
+    }
+
+    @Test
+    void theIssuerOfANameIsNeverStagedBecauseNodesShareItsCertificate() {
+        String issued = host("stable").replace("routes:", "tls: first, routes:");
+        editor().apply(request("""
+                        issuers: { first: { acme: "https://first.test/" }, second: { acme: "https://second.test/" } }
+                        listeners: { secure: { bind: "127.0.0.1:8443", protocol: https } }
+                        """ + issued), SIGNATURE);
+        String reissued = issued.replace("first", "second");
+
+        assertThatThrownBy(() -> submit(reissued.replace("stable", "next")))
+                .hasMessageContainingAll("staged (hosts/shop.test)", "(the issuer of hosts/shop.test)");
+        assertDirect(submit(reissued), "its objects must be the same on all nodes");
     }
 
     @Test
