@@ -147,7 +147,8 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
     }
 
     NodeCounters counters() {
-        return new NodeCounters(proxy.stats(), dns.counters(), admin.whyUnready() == null, Instant.now());
+        return new NodeCounters(
+                proxy.statsWithOpenRequests(), dns.counters(), admin.whyUnready() == null, Instant.now());
     }
 
     @Nullable

@@ -25,6 +25,7 @@ import io.headgate.proxy.stats.ConnectionActivity;
 import io.headgate.proxy.stats.ProxyEvent;
 import io.headgate.proxy.stats.ProxyStats;
 import io.headgate.proxy.stats.RoundTripObserver;
+import io.headgate.proxy.stats.RouteStats;
 import io.headgate.proxy.stats.TlsRejection;
 import io.headgate.proxy.tls.ManagedCertificates;
 import io.headgate.proxy.upstream.SharedPools;
@@ -418,7 +419,7 @@ public final class Proxy implements AutoCloseable {
     /** Returns what the routes with a canary have counted since the last call. Any thread except an event loop. */
     public Map<CanaryRouteStats.Key, CanaryRouteStats> takeCanaryStats() {
         Map<CanaryRouteStats.Key, CanaryRouteStats> total = new HashMap<>();
-        onEachWorker(worker -> worker.canaries().moveTo(total));
+        onEachWorker(worker -> worker.canaries().moveTo(total, worker::visitRequests));
         return total;
     }
 
@@ -473,6 +474,19 @@ public final class Proxy implements AutoCloseable {
     public ProxyStats stats() {
         ProxyStats total = new ProxyStats();
         onEachWorker(worker -> worker.addTo(total));
+        pools.addTo(total);
+        return total;
+    }
+
+    /** Like {@link #stats}, with each route's {@link RouteStats#openBuckets}. Visits each client connection. */
+    public ProxyStats statsWithOpenRequests() {
+        ProxyStats total = new ProxyStats();
+        onEachWorker(worker -> {
+            worker.addTo(total);
+            long nowNanos = System.nanoTime();
+            worker.visitRequests((route, _, startNanos) ->
+                    total.route(route.host(), route.name()).addOpen(nowNanos - startNanos, 1));
+        });
         pools.addTo(total);
         return total;
     }

@@ -42,7 +42,7 @@ public final class NodeSampler {
     private List<String> uncertified = List.of();
 
     /** The addresses that have had clients on the stable revision, with the name by which each may be removed. */
-    private final Map<String, String> usedAddresses = new LinkedHashMap<>();
+    private final Map<BoundAddress, String> usedAddresses = new LinkedHashMap<>();
 
     /** Starts the first interval, on the stable revision. */
     public NodeSampler(AnalysisScope scope, Configuration stable, NodeCounters counters) {
@@ -89,13 +89,14 @@ public final class NodeSampler {
                     host, stableHosts.get(host.id()), isCandidate, previous.proxy(), counters.proxy(), readings);
             concerned = scope.includesHost(host.id()) ? concerned.plus(responses) : concerned;
         }
-        Set<String> bound = new HashSet<>();
+        Set<BoundAddress> bound = new HashSet<>();
         FailureTally others =
                 sampleListeners(counters.proxy(), bound, readings).plus(sampleDns(counters, bound, readings));
         concerned = scope.isGeneral() ? concerned.plus(others) : concerned;
         usedAddresses.forEach((address, name) -> {
-            if (!bound.contains(address) && !scope.removals().contains(name)) {
-                readings.add(failing(name + " at " + address, RolloutSignal.LISTENER));
+            String lost = address.lostIn(bound);
+            if (lost != null && !scope.removals().contains(name)) {
+                readings.add(failing(name + " at " + lost, RolloutSignal.LISTENER));
             }
         });
         checkHealth(counters.proxy(), readings);
@@ -114,7 +115,7 @@ public final class NodeSampler {
     }
 
     /** Returns the clients at layer 4. */
-    private FailureTally sampleListeners(ProxyStats stats, Set<String> bound, List<SignalReading> into) {
+    private FailureTally sampleListeners(ProxyStats stats, Set<BoundAddress> bound, List<SignalReading> into) {
         FailureTally relayed = FailureTally.ZERO;
         for (ListenerConfig listener : active.listeners()) {
             ListenerStats start = previous.proxy().listeners().getOrDefault(listener.name(), NO_CLIENTS);
@@ -131,7 +132,7 @@ public final class NodeSampler {
                             DisconnectReason.SERVER_NAME,
                             DisconnectReason.ACCESS_DENIED));
             String subject = "listener " + listener.name();
-            note(address(listener), "listeners/" + listener.name(), accepted + requests > 0, bound);
+            note(BoundAddress.of(listener), "listeners/" + listener.name(), accepted + requests > 0, bound);
             if (!(listener instanceof ListenerConfig.Http)) {
                 var clients = new FailureTally(
                         accepted,
@@ -171,15 +172,7 @@ public final class NodeSampler {
                 .sum();
     }
 
-    /** Omits the IP address, because a listener may move to a wider one. */
-    private static String address(ListenerConfig listener) {
-        return listener.socketFile() != null
-                ? listener.address()
-                : (listener.protocol().equals("udp") ? "UDP" : "TCP") + " port "
-                        + listener.bind().getPort();
-    }
-
-    private void note(String address, String name, boolean hasClients, Set<String> bound) {
+    private void note(BoundAddress address, String name, boolean hasClients, Set<BoundAddress> bound) {
         bound.add(address);
         if (hasClients && !isCandidate) {
             usedAddresses.put(address, name);
@@ -187,7 +180,7 @@ public final class NodeSampler {
     }
 
     /** Returns the queries, with those that got an error. */
-    private FailureTally sampleDns(NodeCounters counters, Set<String> bound, List<SignalReading> into) {
+    private FailureTally sampleDns(NodeCounters counters, Set<BoundAddress> bound, List<SignalReading> into) {
         long answered = dns(counters, QueryOutcome.ANSWER, QueryOutcome.REFERRAL);
         long empty = dns(counters, QueryOutcome.NO_DATA);
         long failed = dns(
@@ -197,7 +190,7 @@ public final class NodeSampler {
                 QueryOutcome.SERVER_FAILURE,
                 QueryOutcome.LIMITED);
         var queries = new FailureTally(answered + empty + failed, failed);
-        counters.dns().keySet().forEach(bind -> note("DNS port " + bind.getPort(), "dns", queries.total() > 0, bound));
+        counters.dns().keySet().forEach(bind -> note(BoundAddress.ofDns(bind), "dns", queries.total() > 0, bound));
         if (!scope.removes("dns") && !scope.removesRoutes()) {
             into.add(SignalReading.of("DNS (NXDOMAIN, REFUSED or no response)", RolloutSignal.DNS, queries));
             into.add(SignalReading.of("DNS (no data)", RolloutSignal.DNS, new FailureTally(answered + empty, empty)));

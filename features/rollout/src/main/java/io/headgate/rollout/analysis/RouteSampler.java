@@ -7,7 +7,6 @@ import io.headgate.configuration.model.RouteConfig;
 import io.headgate.configuration.rollout.RolloutSignal;
 import io.headgate.proxy.stats.ProxyStats;
 import io.headgate.proxy.stats.RouteStats;
-import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -92,29 +91,40 @@ final class RouteSampler {
 
     private Map<RolloutSignal, FailureTally> tallies(
             String series, HostConfig host, Interval interval, boolean isCandidate) {
-        if (interval.of(stats -> stats.responses() + stats.cancelledByClient()) <= 0) {
-            return Map.of();
-        }
         Map<RolloutSignal, FailureTally> tallies = new EnumMap<>(RolloutSignal.class);
-        tallies.put(RolloutSignal.SERVER_ERRORS, interval.tally(stats -> stats.responses(5)));
-        tallies.put(RolloutSignal.CLIENT_ERRORS, interval.tally(stats -> stats.responses(4) - stats.notFound()));
-        tallies.put(RolloutSignal.RETRIES, interval.tally(RouteStats::retries));
-        if (!scope.removes(host.id())) {
-            tallies.put(RolloutSignal.NOT_FOUND, interval.tally(RouteStats::notFound));
+        if (interval.of(stats -> stats.responses() + stats.cancelledByClient()) > 0) {
+            long earlier = interval.of(RouteStats::earlierErrors);
+            tallies.put(
+                    RolloutSignal.SERVER_ERRORS,
+                    new FailureTally(
+                            interval.of(RouteStats::responses) - earlier,
+                            interval.of(stats -> stats.responses(5)) - earlier));
+            tallies.put(RolloutSignal.CLIENT_ERRORS, interval.tally(stats -> stats.responses(4) - stats.notFound()));
+            tallies.put(RolloutSignal.RETRIES, interval.tally(RouteStats::retries));
+            if (!scope.removes(host.id())) {
+                tallies.put(RolloutSignal.NOT_FOUND, interval.tally(RouteStats::notFound));
+            }
         }
         if (!isCandidate && interval.end.responses() >= SlowResponses.MIN_TIMED_RESPONSES) {
             slowBuckets.computeIfAbsent(series, _ -> SlowResponses.firstBucket(interval.end.buckets()));
         }
         Integer slow = slowBuckets.get(series);
         if (slow != null) {
-            // A client that gives up gets no response, so its request is in no bucket.
-            long cancelled = interval.of(RouteStats::cancelledByClient);
-            long late = interval.of(
-                    stats -> Arrays.stream(stats.buckets()).skip(slow).sum());
+            // A request that hangs counts as soon as it is slow, and not again when it ends or its client gives up.
+            long unanswered = interval.of(stats -> stats.cancelledByClient() + sumFrom(slow, stats.openBuckets()));
+            long late = interval.of(stats -> sumFrom(slow, stats.buckets()));
             tallies.put(
                     RolloutSignal.LATENCY,
-                    new FailureTally(interval.of(RouteStats::responses) + cancelled, late + cancelled));
+                    new FailureTally(interval.of(RouteStats::responses) + unanswered, late + unanswered));
         }
         return tallies;
+    }
+
+    private static long sumFrom(int first, long[] buckets) {
+        long sum = 0;
+        for (int i = first; i < buckets.length; i++) {
+            sum += buckets[i];
+        }
+        return sum;
     }
 }

@@ -20,6 +20,7 @@ public final class NodeAnalyser {
 
     private int step;
     private boolean isCandidate;
+    private boolean hasReverted;
 
     // Since the step or the state changed.
     private double seconds;
@@ -62,6 +63,15 @@ public final class NodeAnalyser {
         restart();
     }
 
+    /** Notes that the node has left the candidate by itself, for the rest of the rollout. */
+    void revert() {
+        hasReverted = true;
+    }
+
+    boolean hasReverted() {
+        return hasReverted;
+    }
+
     private void restart() {
         seconds = 0;
         successes = 0;
@@ -84,11 +94,17 @@ public final class NodeAnalyser {
         }
     }
 
-    /** @param problems the reasons for which the node has rejected the candidate; empty if it has not */
+    /**
+     * Returns the current report.
+     *
+     * @param problems the reasons for which the node has rejected the candidate; empty if it has not
+     */
     public NodeAnalysis report(List<String> problems) {
         Serving serving = detector.isReady() ? Serving.STABLE : Serving.LEARNING;
         if (!problems.isEmpty()) {
             serving = Serving.REJECTED;
+        } else if (hasReverted) {
+            serving = Serving.REVERTED;
         } else if (isCandidate) {
             serving = Serving.CANDIDATE;
         }

@@ -141,6 +141,9 @@ public final class RolloutMachine {
         if (!report.process().equals(process)) {
             return "has restarted";
         }
+        if (report.serving() == Serving.REVERTED) {
+            return "was stalled or had lost the store, and has reverted";
+        }
         if (report.serving() == Serving.REJECTED) {
             return "rejected the change: " + String.join("; ", report.problems());
         }

@@ -101,6 +101,7 @@ public final class RolloutParticipant {
     }
 
     private synchronized void follow(@Nullable Rollout rollout, CandidateSlot.@Nullable Offer offer, long nowNanos) {
+        var _ = expire(nowNanos); // A process that was stalled may get here first.
         if (rollout == null || (!rollout.running() && slot.active() == null)) {
             analyser = null;
         } else if (analyser == null || latest == null || !latest.id().equals(rollout.id())) {
@@ -111,8 +112,10 @@ public final class RolloutParticipant {
         }
         latest = rollout;
         confirmedNanos = nowNanos;
-        isOffered = offer != null;
-        slot.offer(offer);
+        // The candidate may be what stalled the node or cut it off, so it gets no second chance.
+        boolean hasReverted = rollout != null && rollout.running() && analyser != null && analyser.hasReverted();
+        isOffered = offer != null && !hasReverted;
+        slot.offer(isOffered ? offer : null);
     }
 
     /** Withdraws the candidate if the store has not confirmed it in time, and returns whether it did so. */
@@ -121,6 +124,9 @@ public final class RolloutParticipant {
         if (isExpired) {
             isOffered = false;
             slot.offer(null);
+            if (analyser != null) {
+                analyser.revert();
+            }
         }
         return isExpired;
     }

@@ -6,9 +6,9 @@ import io.headgate.configuration.model.ZoneConfig;
 import io.headgate.dns.wire.DnsName;
 import io.headgate.dns.zone.Zone;
 import io.headgate.dns.zone.ZoneFile;
+import io.headgate.rollout.analysis.BoundAddress;
 import io.headgate.rollout.impact.Removal.Measure;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the DNS ports, zones and names that a change removes. */
@@ -87,13 +88,11 @@ final class DnsComparison {
     }
 
     private void comparePorts(DnsConfig before, DnsConfig after) {
-        Set<Integer> kept =
-                after.bind().stream().map(InetSocketAddress::getPort).collect(Collectors.toSet());
+        List<BoundAddress> kept = after.bind().stream().map(BoundAddress::ofDns).toList();
         before.bind().stream()
-                .map(InetSocketAddress::getPort)
+                .flatMap(bind -> Stream.ofNullable(BoundAddress.ofDns(bind).lostIn(kept)))
                 .distinct()
-                .filter(port -> !kept.contains(port))
-                .forEach(port -> removals.add(ofAllZones("DNS port " + port, before)));
+                .forEach(lost -> removals.add(ofAllZones(lost, before)));
     }
 
     private static Removal ofAllZones(String subject, DnsConfig dns) {

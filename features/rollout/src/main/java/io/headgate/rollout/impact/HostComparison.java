@@ -7,6 +7,7 @@ import io.headgate.configuration.model.HostPattern;
 import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.model.MatchConfig;
 import io.headgate.configuration.model.RouteConfig;
+import io.headgate.rollout.analysis.BoundAddress;
 import io.headgate.rollout.impact.Removal.Measure;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,6 +38,7 @@ final class HostComparison {
     private final Map<String, String> nextPorts = new HashMap<>();
 
     private final Map<String, ListenerConfig> nextListenersByPort = new HashMap<>();
+    private final Set<BoundAddress> nextAddresses = new HashSet<>();
     private final Set<HostPattern> stableNames = new HashSet<>();
     private final Map<HostPattern, List<HostConfig>> nextHosts = new HashMap<>();
 
@@ -44,6 +46,7 @@ final class HostComparison {
         stable.listeners().forEach(listener -> stablePorts.put(listener.name(), port(listener)));
         for (ListenerConfig listener : next.listeners()) {
             nextPorts.put(listener.name(), port(listener));
+            nextAddresses.add(BoundAddress.of(listener));
             nextListenersByPort.put(port(listener), listener);
         }
         for (HostConfig host : withRoutes(next)) {
@@ -71,28 +74,26 @@ final class HostComparison {
                 .toList();
     }
 
-    /** Omits the IP address, which each node may replace. */
     private static String port(ListenerConfig listener) {
-        return listener.socketFile() != null
-                ? listener.address()
-                : (listener.protocol().equals("udp") ? "UDP" : "TCP") + " port "
-                        + listener.bind().getPort();
+        return BoundAddress.of(listener).port();
     }
 
     private void compare(ListenerConfig listener) {
         ListenerConfig successor = nextListenersByPort.get(port(listener));
-        if (successor == null) {
+        String lost = BoundAddress.of(listener).lostIn(nextAddresses);
+        if (lost != null) {
             Measure measure = switch (listener) {
                 case ListenerConfig.Http _ -> Measure.REQUESTS;
                 case ListenerConfig.Tcp _, ListenerConfig.Udp _ -> Measure.CONNECTIONS;
                 case ListenerConfig.Kernel _, ListenerConfig.RateLimit _ -> Measure.NONE;
             };
             removals.add(new Removal(
-                    port(listener) + " of listener " + listener.name(),
+                    lost + " of listener " + listener.name(),
                     List.of("listeners/" + listener.name()),
                     measure,
                     measure == Measure.NONE ? List.of() : List.of(RecentTraffic.listenerKey(listener.name()))));
-        } else if (listener instanceof ListenerConfig.Layer4 before
+        }
+        if (listener instanceof ListenerConfig.Layer4 before
                 && successor instanceof ListenerConfig.Layer4 after
                 && before.name().equals(after.name())) {
             noteMoves("listener " + after.name(), List.copyOf(before.pools()), List.copyOf(after.pools()));

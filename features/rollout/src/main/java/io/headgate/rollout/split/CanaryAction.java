@@ -63,6 +63,11 @@ public enum CanaryAction {
                             ? ". To start it again, run headgate rollout retry " + canary.name() + "."
                             : this == RETRY ? " (expected: failed or aborted)" : " (expected: running or paused)")));
         }
+        boolean isAdvancing = this == PROMOTE_FULLY || (this == PROMOTE && canary.state() == State.RUNNING);
+        if (isAdvancing && canary.reason().equals(CanaryMachine.UNAVAILABLE)) {
+            throw new ConfigRejectedException(List.of("canary " + canary.name() + " cannot get more clients, because "
+                    + canary.reason() + ". See headgate status."));
+        }
         return switch (this) {
             case PAUSE -> canary.with(State.PAUSED, canary.percent(), canary.reason());
             case PROMOTE ->

@@ -2,6 +2,7 @@ package io.headgate.rollout.split;
 
 import io.headgate.configuration.rollout.CanaryConfig;
 import io.headgate.configuration.rollout.RolloutSignal;
+import io.headgate.rollout.analysis.FailureTally;
 import io.headgate.rollout.analysis.SignalAnomaly;
 import io.headgate.rollout.split.CanaryReport.Observation;
 import java.util.List;
@@ -22,6 +23,12 @@ final class CanaryMachine {
     /** The successful responses that a canary needs in each step. */
     static final int MIN_SUCCESSES = 20;
 
+    /** The reason for which a canary holds while it cannot serve. */
+    static final String UNAVAILABLE = "its pool has no available endpoint on some or all nodes";
+
+    /** The rise in 5xx responses over a whole run from which a step holds. */
+    private static final double TOLERATED_ERRORS = 0.01;
+
     /** Nodes sample once per second, so a shorter interval would often be empty. */
     private static final long MIN_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(900);
 
@@ -37,6 +44,10 @@ final class CanaryMachine {
     private @Nullable SortedMap<String, Observation> previous;
 
     private long previousNanos;
+
+    // The 5xx responses of the whole run. With light traffic, they show harm before the sequential test does.
+    private FailureTally canaryErrors = FailureTally.ZERO;
+    private FailureTally oldErrors = FailureTally.ZERO;
 
     // The current step. Times are counted only while the canary can be compared.
     private int percent;
@@ -112,6 +123,7 @@ final class CanaryMachine {
             interval.forEach((route, counts) -> {
                 long added = counts.canary().successes(config.ignored());
                 successes += added;
+                countErrors(counts);
                 comparedSuccesses += analysis.hasReference(route) ? added : 0;
             });
             if (watchedNanos >= config.bake().toNanos()) {
@@ -124,10 +136,19 @@ final class CanaryMachine {
         return canary.with(canary.state(), percent, reason);
     }
 
+    private void countErrors(SplitCounts counts) {
+        long responses = counts.canary().responses();
+        // The limit keeps one burst from holding the canary for many minutes.
+        long failed = Math.min(counts.canary().serverErrors(), 2 + responses / 10);
+        canaryErrors = canaryErrors.plus(new FailureTally(responses, failed));
+        oldErrors = oldErrors.plus(
+                new FailureTally(counts.oldPool().responses(), counts.oldPool().serverErrors()));
+    }
+
     /** Returns why an interval shows nothing about the canary, or the empty string. */
     private static String obstacle(CanaryConfig config, Map<String, SplitCounts> interval, CanaryHealth health) {
         if (health != CanaryHealth.AVAILABLE) {
-            return "its pool has no available endpoint on some or all nodes";
+            return UNAVAILABLE;
         }
         PoolCounts old = interval.values().stream().map(SplitCounts::oldPool).reduce(PoolCounts.ZERO, PoolCounts::plus);
         boolean isOutage = old.serverErrors() >= MIN_OUTAGE_ERRORS && 2 * old.serverErrors() > old.responses();
@@ -142,6 +163,10 @@ final class CanaryMachine {
         if (!suspect.isEmpty()) {
             return suspect.getFirst().subject() + ": " + suspect.getFirst().signal() + " may be worse than on "
                     + config.oldPool();
+        }
+        if (canaryErrors.exceeds(oldErrors.rate() + TOLERATED_ERRORS)
+                && !config.ignored().contains(RolloutSignal.SERVER_ERRORS)) {
+            return "it has had more 5xx responses than " + config.oldPool();
         }
         String advice = ". Send more clients, or run headgate rollout promote " + config.pool() + ".";
         if (successes < MIN_SUCCESSES) {

@@ -4,9 +4,9 @@ import io.headgate.configuration.rollout.RolloutSignal;
 import io.headgate.proxy.stats.RouteStats;
 import io.headgate.rollout.analysis.FailureTally;
 import io.headgate.rollout.analysis.SlowResponses;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The results of one route's requests to one pool. Stored as JSON.
@@ -14,16 +14,25 @@ import java.util.List;
  * @param clientErrors responses with a 4xx status other than 404
  * @param cancelled requests whose client left before the response
  * @param buckets all responses, by latency as in {@link RouteStats#buckets}
+ * @param open the change in the requests in flight, by their age in the same buckets
  */
 record PoolCounts(
-        long serverErrors, long clientErrors, long notFound, long retries, long cancelled, List<Long> buckets) {
+        long serverErrors,
+        long clientErrors,
+        long notFound,
+        long retries,
+        long cancelled,
+        List<Long> buckets,
+        List<Long> open) {
     static final int BUCKETS = RouteStats.bucketBoundsSeconds().length + 1;
     static final PoolCounts ZERO = of(new RouteStats());
 
     PoolCounts {
         buckets = List.copyOf(buckets);
-        if (buckets.size() != BUCKETS) {
-            throw new IllegalArgumentException("buckets: " + buckets.size() + " (expected: " + BUCKETS + ")");
+        open = List.copyOf(open);
+        if (buckets.size() != BUCKETS || open.size() != BUCKETS) {
+            throw new IllegalArgumentException(
+                    "buckets: " + buckets.size() + " and " + open.size() + " (expected: " + BUCKETS + ")");
         }
     }
 
@@ -34,7 +43,8 @@ record PoolCounts(
                 stats.notFound(),
                 stats.retries(),
                 stats.cancelledByClient(),
-                Arrays.stream(stats.buckets()).boxed().toList());
+                Arrays.stream(stats.buckets()).boxed().toList(),
+                Arrays.stream(stats.openBuckets()).boxed().toList());
     }
 
     PoolCounts plus(PoolCounts other) {
@@ -46,27 +56,30 @@ record PoolCounts(
     }
 
     private PoolCounts add(PoolCounts other, int sign) {
-        List<Long> sums = new ArrayList<>(BUCKETS);
-        for (int i = 0; i < BUCKETS; i++) {
-            sums.add(buckets.get(i) + sign * other.buckets.get(i));
-        }
         return new PoolCounts(
                 serverErrors + sign * other.serverErrors,
                 clientErrors + sign * other.clientErrors,
                 notFound + sign * other.notFound,
                 retries + sign * other.retries,
                 cancelled + sign * other.cancelled,
-                sums);
+                add(buckets, other.buckets, sign),
+                add(open, other.open, sign));
+    }
+
+    private static List<Long> add(List<Long> first, List<Long> second, int sign) {
+        return IntStream.range(0, BUCKETS)
+                .mapToObj(i -> first.get(i) + sign * second.get(i))
+                .toList();
     }
 
     long responses() {
-        return responsesFrom(0);
+        return sumFrom(0, buckets);
     }
 
-    private long responsesFrom(int bucket) {
+    private static long sumFrom(int bucket, List<Long> counts) {
         long sum = 0;
         for (int i = bucket; i < BUCKETS; i++) {
-            sum += buckets.get(i);
+            sum += counts.get(i);
         }
         return sum;
     }
@@ -92,7 +105,10 @@ record PoolCounts(
             case CLIENT_ERRORS -> new FailureTally(responses(), clientErrors);
             case NOT_FOUND -> new FailureTally(responses(), notFound);
             case RETRIES -> new FailureTally(responses(), retries);
-            case LATENCY -> new FailureTally(responses() + cancelled, responsesFrom(slowBucket) + cancelled);
+            case LATENCY -> {
+                long unanswered = cancelled + sumFrom(slowBucket, open);
+                yield new FailureTally(responses() + unanswered, sumFrom(slowBucket, buckets) + unanswered);
+            }
             case CONNECTIONS, LAYER4, DNS, HEALTH, CERTIFICATE, LISTENER, READINESS ->
                 throw new IllegalArgumentException("signal: " + signal + " (expected: one of requests)");
         };

@@ -40,7 +40,9 @@ public record NodeAnalysis(
         STABLE,
         CANDIDATE,
         /** The stable revision, because the node could not load the candidate. */
-        REJECTED;
+        REJECTED,
+        /** The stable revision, because the store did not confirm the candidate in time. */
+        REVERTED;
 
         @JsonValue
         @Override

@@ -35,11 +35,15 @@ class NodeSamplerTest {
     private final List<Consumer<ProxyStats>> events = new ArrayList<>();
 
     private Configuration configuration(int port, String routes) throws IOException {
+        return configuration("127.0.0.1:" + port, routes);
+    }
+
+    private Configuration configuration(String bind, String routes) throws IOException {
         Path file = Files.writeString(directory.resolve("shop.yaml"), """
-                listeners: { web: { bind: "127.0.0.1:%d" } }
+                listeners: { web: { bind: "%s" } }
                 hosts: { shop: { routes: %s } }
                 pools: { app: { endpoints: ["127.0.0.1:9000"] } }
-                """.formatted(port, routes));
+                """.formatted(bind, routes));
         return ((ConfigResult.Valid) ConfigReader.read(file, _ -> {}, new ConfigCache())).configuration();
     }
 
@@ -143,6 +147,34 @@ class NodeSamplerTest {
         allowed.serve(configuration(8081, TWO_ROUTES), /* hasCandidate= */ true);
         assertThat(failures(strict)).containsExactly("listeners/web at TCP port 8080 listener 1 of 1 (100.0%)");
         assertThat(failures(allowed)).isEmpty();
+    }
+
+    @Test
+    void anAddressWithClientsMayOnlyBecomeWider() throws IOException {
+        NodeSampler sampler = sampler(List.of());
+        sampler.serve(configuration("0.0.0.0:8080", TWO_ROUTES), /* hasCandidate= */ true);
+        assertThat(failures(sampler)).isEmpty();
+        sampler.serve(configuration("127.0.0.2:8080", TWO_ROUTES), /* hasCandidate= */ true);
+        assertThat(failures(sampler))
+                .containsExactly("listeners/web at TCP port 8080 on 127.0.0.1 listener 1 of 1 (100.0%)");
+    }
+
+    @Test
+    void aRequestThatHangsIsSlowOnceAndItsTimeoutIsNoFaultOfALaterConfiguration() throws IOException {
+        NodeSampler sampler = sampler(List.of());
+        sampler.serve(configuration(8080, TWO_ROUTES), /* hasCandidate= */ true);
+        events.add(stats -> stats.route("shop", "shop[0]").addOpen(FAST_NANOS, 3));
+        assertThat(failures(sampler)).isEmpty();
+
+        Consumer<ProxyStats> hanging = stats -> stats.route("shop", "shop[0]").addOpen(500 * FAST_NANOS, 1);
+        events.add(hanging);
+        assertThat(failures(sampler)).contains("route shop[0] (prefix /api) latency 1 of 1 (100.0%)");
+        assertThat(failures(sampler)).isEmpty();
+
+        events.remove(hanging);
+        respond(0, 1, 504, 30_000 * FAST_NANOS);
+        events.add(stats -> stats.route("shop", "shop[0]").failedEarlier());
+        assertThat(failures(sampler)).isEmpty();
     }
 
     @Test

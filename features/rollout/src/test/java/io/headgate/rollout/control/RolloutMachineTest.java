@@ -227,6 +227,14 @@ class RolloutMachineTest {
     }
 
     @Test
+    void aNodeThatHasRevertedFailsTheRollout() {
+        var fleet = inStage(0, new ModelFleet(TWO, BAKE, HEALTHY));
+        change(fleet, "east-1", "process", Serving.REVERTED);
+        assertThat(fleet.run(2)).isEqualTo("rolled-back");
+        assertThat(fleet.result().reason()).startsWith("east-1 was stalled");
+    }
+
+    @Test
     void aRejectionNamesItsProblem() {
         var fleet = inStage(0, new ModelFleet(TWO, BAKE, HEALTHY));
         change(fleet, "east-1", "process", Serving.REJECTED);

@@ -96,6 +96,18 @@ final class ChangeImpactTest {
     }
 
     @Test
+    void anAddressMayOnlyBecomeWider() {
+        String stable = routes(API, REST);
+        String wide = stable.replace("127.0.0.1:8080", "0.0.0.0:8080");
+        assertThat(removed(stable, wide)).isEmpty();
+        assertThat(removed(wide, stable)).containsExactly("listeners/web");
+        assertThat(removed(stable, stable.replace("127.0.0.1:8080", "127.0.0.2:8080")))
+                .containsExactly("listeners/web");
+        assertThat(removed(zone(""), zone("").replace("127.0.0.1:53", "127.0.0.2:53")))
+                .containsExactly("dns");
+    }
+
+    @Test
     void aNameLeavesDnsWithItsRecordsOrItsAddresses() {
         String stable = zone("www: { A: 192.0.2.9, TXT: x }, x.old: { TXT: x }, moved: { A: 192.0.2.9 }");
         assertThat(removed(stable, zone("www: { TXT: x }, moved: { CNAME: www }")))

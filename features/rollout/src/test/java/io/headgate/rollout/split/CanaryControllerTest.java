@@ -125,7 +125,8 @@ final class CanaryControllerTest {
         newest = revision(
                 2,
                 HOST.replace("[{", "[{match: {path: /a}, pool: api}, {").replace("10%", "20%"),
-                "{policy: random, drained: ['127.0.0.1:1'], endpoints: [{address: '127.0.0.1:2', drain: true}, '127.0.0.1:1']}");
+                "{policy: random, drained: ['127.0.0.1:1'],"
+                        + " endpoints: [{address: '127.0.0.1:2', drain: true}, '127.0.0.1:1']}");
         node.serve(newest);
         assertThat(node.poll().percent()).isZero();
 
@@ -177,6 +178,19 @@ final class CanaryControllerTest {
         store.delete(KeyRange.prefix(Bytes.of(ConfigRepository.ROLLOUT_ROOT)));
         assertThat(new Node("a").poll().percent()).isZero();
         assertThat(repository.all()).extracting(BackendCanary::state).containsExactly(State.ABORTED);
+    }
+
+    @Test
+    void aCanaryWithoutAnAvailableEndpointCannotBePromoted() {
+        new Node("a").poll();
+        BackendCanary running = repository.all().getFirst();
+        BackendCanary held = running.with(State.RUNNING, 10, CanaryMachine.UNAVAILABLE);
+        assertThat(repository.replace("next", running, held, _ -> {})).isTrue();
+
+        for (CanaryAction action : List.of(CanaryAction.PROMOTE, CanaryAction.PROMOTE_FULLY)) {
+            assertThatThrownBy(() -> apply(action)).hasMessageContaining("no available endpoint");
+        }
+        assertThat(repository.all()).containsExactly(held);
     }
 
     @Test

@@ -29,11 +29,16 @@ final class CanaryMachineTest {
     static Stream<Arguments> harms() {
         return Stream.of(
                 Arguments.of(RolloutSignal.SERVER_ERRORS, BROKEN),
-                Arguments.of(RolloutSignal.CLIENT_ERRORS, new PoolCounts(0, 100, 0, 0, 0, GOOD.buckets())),
-                Arguments.of(RolloutSignal.NOT_FOUND, new PoolCounts(0, 0, 100, 0, 0, GOOD.buckets())),
-                Arguments.of(RolloutSignal.RETRIES, new PoolCounts(0, 0, 0, 50, 0, GOOD.buckets())),
-                Arguments.of(RolloutSignal.LATENCY, new PoolCounts(0, 0, 0, 0, 0, CanaryTestbed.inBucket(9, 100))),
-                Arguments.of(RolloutSignal.LATENCY, new PoolCounts(0, 0, 0, 0, 50, GOOD.buckets())));
+                Arguments.of(RolloutSignal.CLIENT_ERRORS, new PoolCounts(0, 100, 0, 0, 0, GOOD.buckets(), GOOD.open())),
+                Arguments.of(RolloutSignal.NOT_FOUND, new PoolCounts(0, 0, 100, 0, 0, GOOD.buckets(), GOOD.open())),
+                Arguments.of(RolloutSignal.RETRIES, new PoolCounts(0, 0, 0, 50, 0, GOOD.buckets(), GOOD.open())),
+                Arguments.of(
+                        RolloutSignal.LATENCY,
+                        new PoolCounts(0, 0, 0, 0, 0, CanaryTestbed.inBucket(9, 100), GOOD.open())),
+                Arguments.of(
+                        RolloutSignal.LATENCY,
+                        new PoolCounts(0, 0, 0, 0, 0, GOOD.buckets(), CanaryTestbed.inBucket(9, 50))),
+                Arguments.of(RolloutSignal.LATENCY, new PoolCounts(0, 0, 0, 0, 50, GOOD.buckets(), GOOD.open())));
     }
 
     @ParameterizedTest
@@ -48,6 +53,16 @@ final class CanaryMachineTest {
                         .run(62, responses(900, 0), harmful)
                         .state())
                 .isEqualTo(State.PROMOTED);
+    }
+
+    @Test
+    void errorsThatAreTooSparseForAnAlarmHoldTheStepUntilTheyEnd() {
+        for (int second = 0; second < 30; second++) {
+            bed.run(1, responses(1, 0), responses(1, second % 4 == 0 ? 1 : 0));
+        }
+        assertThat(bed.run(36, responses(1, 0), responses(2, 0)).words())
+                .isEqualTo("canary next holds at 10%: it has had more 5xx responses than api");
+        assertThat(bed.run(4, GOOD, GOOD).percent()).isEqualTo(50);
     }
 
     @Test
@@ -94,7 +109,7 @@ final class CanaryMachineTest {
 
     @Test
     void aScannerThatSticksToTheCanaryDoesNotFailIt() {
-        var scanned = new PoolCounts(0, 0, 500, 0, 0, CanaryTestbed.inBucket(CanaryTestbed.FAST, 600));
+        var scanned = new PoolCounts(0, 0, 500, 0, 0, CanaryTestbed.inBucket(CanaryTestbed.FAST, 600), GOOD.open());
 
         assertThat(bed.run(62, responses(900, 0), scanned).percent()).isEqualTo(50);
     }

@@ -30,6 +30,7 @@ import io.headgate.proxy.upstream.WorkerPool;
 import io.headgate.proxy.worker.DownstreamConnection;
 import io.headgate.proxy.worker.FilterChain;
 import io.headgate.proxy.worker.HttpWorkerListener;
+import io.headgate.proxy.worker.OpenRequestVisitor;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.headgate.proxy.worker.ResponsePhase;
 import io.netty.buffer.ByteBuf;
@@ -90,6 +91,18 @@ public final class Exchange {
     /** Returns whether a request is in flight. */
     public boolean active() {
         return forwarder.active() || (filtered != null && filtered.isResponding());
+    }
+
+    /** Passes the request to {@code visitor} if it is in flight on a route. */
+    public void visit(OpenRequestVisitor visitor) {
+        if (route != null && active()) {
+            visitor.visit(route, poolName(), startNanos);
+        }
+    }
+
+    private @Nullable String poolName() {
+        WorkerPool pool = forwarder.selector().pool();
+        return pool == null ? null : pool.pool().name();
     }
 
     /** Whether a filter has held the request. */
@@ -649,13 +662,9 @@ public final class Exchange {
 
     /** Returns the counters of the request's pool if it was forwarded by a split with a running canary, or null. */
     private @Nullable RouteStats canaryStats() {
-        if (route == null || !(route.action() instanceof RouteAction.Split split) || split.canary() == null) {
-            return null;
-        }
-        WorkerPool pool = forwarder.selector().pool();
-        return pool == null || !split.pools().contains(pool.pool().name())
-                ? null
-                : worker.canaries().stats(route, split.canary(), pool.pool().name());
+        return route != null && route.action() instanceof RouteAction.Split split && split.canary() != null
+                ? worker.canaries().stats(route, poolName(), startNanos)
+                : null;
     }
 
     private void countForCanary(long nowNanos) {
@@ -671,6 +680,9 @@ public final class Exchange {
         RouteStats counted = routeStats;
         if (counted != null && status > 0) {
             counted.finished(status, nowNanos - startNanos);
+            if (status / 100 == 5 && worker.isBeforeSwap(startNanos)) {
+                counted.failedEarlier();
+            }
         }
         countForCanary(nowNanos);
         AccessLogWriter log = worker.accessLog();
@@ -699,13 +711,12 @@ public final class Exchange {
         byte[] address = clientAddress;
         HttpWorkerListener receivedAt = workerListener;
         if (address != null && receivedAt != null) {
-            WorkerPool pool = forwarder.selector().pool();
             Pool.Endpoint last = forwarder.selector().last();
             observer.ended(new CompletedExchange(
                     receivedAt.listener().name(),
                     address,
                     route,
-                    pool == null ? null : pool.pool().name(),
+                    poolName(),
                     last == null ? null : last.label(),
                     status,
                     reason,

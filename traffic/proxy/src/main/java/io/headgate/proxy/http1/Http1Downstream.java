@@ -20,6 +20,7 @@ import io.headgate.proxy.stats.ConnectionActivity;
 import io.headgate.proxy.upstream.TiedTraffic;
 import io.headgate.proxy.worker.DownstreamConnection;
 import io.headgate.proxy.worker.HttpWorkerListener;
+import io.headgate.proxy.worker.OpenRequestVisitor;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -1022,6 +1023,13 @@ public final class Http1Downstream extends ChannelInboundHandlerAdapter
         if (waiting != null) {
             pending = null;
             waiting.release();
+        }
+    }
+
+    @Override
+    public void visitRequests(OpenRequestVisitor visitor) {
+        if (exchange != null) {
+            exchange.visit(visitor);
         }
     }
 

@@ -12,6 +12,7 @@ import io.headgate.proxy.stats.ConnectionActivity;
 import io.headgate.proxy.upstream.TiedTraffic;
 import io.headgate.proxy.worker.DownstreamConnection;
 import io.headgate.proxy.worker.HttpWorkerListener;
+import io.headgate.proxy.worker.OpenRequestVisitor;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOutboundBuffer;
@@ -404,6 +405,13 @@ public final class Http2DownstreamConnection implements Http2Connection.Role, Pr
         worker.wheel().remove(writeTimer);
         worker.closed(this);
         client.closed();
+    }
+
+    @Override
+    public void visitRequests(OpenRequestVisitor visitor) {
+        for (Http2Stream stream : connection.streams()) {
+            ((Http2DownstreamStream) stream).visit(visitor);
+        }
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.message.RequestHeaderLookup;
 import io.headgate.proxy.upstream.TiedTraffic;
 import io.headgate.proxy.worker.DownstreamConnection;
+import io.headgate.proxy.worker.OpenRequestVisitor;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.Arrays;
@@ -59,6 +60,10 @@ public final class Http2DownstreamStream extends Http2Stream implements Downstre
 
     TiedTraffic follower() {
         return exchange.follower();
+    }
+
+    void visit(OpenRequestVisitor visitor) {
+        exchange.visit(visitor);
     }
 
     void start(RequestHead head, DownstreamConnection client) {

@@ -3,6 +3,7 @@ package io.headgate.proxy.stats;
 import io.headgate.proxy.filter.RouteCounters;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One worker's request counters and latencies for one route. Confined to that worker's event loop, where totals are
@@ -29,7 +30,11 @@ public final class RouteStats implements RouteCounters {
 
     private final long[] byClass = new long[6];
     private final long[] buckets = new long[BOUNDS_NANOS.length + 1];
+    /** The requests in flight by their age; null unless any were counted. */
+    private long @Nullable [] openBuckets;
+
     private long latencySumNanos;
+    private long earlierErrors;
     private long notFound;
     private long retries;
     private long cancelled;
@@ -52,11 +57,32 @@ public final class RouteStats implements RouteCounters {
             notFound++;
         }
         latencySumNanos += latencyNanos;
+        buckets[bucket(latencyNanos)]++;
+    }
+
+    private static int bucket(long nanos) {
         int bucket = 0;
-        while (bucket < BOUNDS_NANOS.length && latencyNanos > BOUNDS_NANOS[bucket]) {
+        while (bucket < BOUNDS_NANOS.length && nanos > BOUNDS_NANOS[bucket]) {
             bucket++;
         }
-        buckets[bucket]++;
+        return bucket;
+    }
+
+    /** Adds requests that have been in flight for this long, or subtracts them if {@code count} is negative. */
+    public void addOpen(long ageNanos, int count) {
+        ownOpenBuckets()[bucket(ageNanos)] += count;
+    }
+
+    private long[] ownOpenBuckets() {
+        if (openBuckets == null) {
+            openBuckets = new long[buckets.length];
+        }
+        return openBuckets;
+    }
+
+    /** Notes that a {@link #finished} request with a 5xx status began before the last swap of the configuration. */
+    public void failedEarlier() {
+        earlierErrors++;
     }
 
     public void retried() {
@@ -87,7 +113,14 @@ public final class RouteStats implements RouteCounters {
         for (int i = 0; i < buckets.length; i++) {
             total.buckets[i] += buckets[i];
         }
+        if (openBuckets != null) {
+            long[] sums = total.ownOpenBuckets();
+            for (int i = 0; i < sums.length; i++) {
+                sums[i] += openBuckets[i];
+            }
+        }
         total.latencySumNanos += latencySumNanos;
+        total.earlierErrors += earlierErrors;
         total.notFound += notFound;
         total.retries += retries;
         total.cancelled += cancelled;
@@ -123,6 +156,16 @@ public final class RouteStats implements RouteCounters {
     /** Responses in each latency bucket, not cumulative; one more than {@link #bucketBoundsSeconds}. */
     public long[] buckets() {
         return buckets.clone();
+    }
+
+    /** Requests in flight by their age, in the same buckets; zeros unless they were {@linkplain #addOpen added}. */
+    public long[] openBuckets() {
+        return openBuckets == null ? new long[buckets.length] : openBuckets.clone();
+    }
+
+    /** Responses with a 5xx status to requests that an earlier configuration had routed. */
+    public long earlierErrors() {
+        return earlierErrors;
     }
 
     public double latencySumSeconds() {

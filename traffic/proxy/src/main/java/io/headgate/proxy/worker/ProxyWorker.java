@@ -124,6 +124,8 @@ public final class ProxyWorker {
     private final Map<RouteKey, RouteStats> routeStatsByKey = new HashMap<>();
     private final IdentityHashMap<Route, RouteStats> routeStats = new IdentityHashMap<>();
 
+    private long adoptedNanos;
+
     /** Null until a configuration has a backend canary. */
     private @Nullable WorkerCanaries canaries;
 
@@ -184,6 +186,9 @@ public final class ProxyWorker {
 
         /** Adds its state to {@code total} if it is an HTTP connection. */
         default void addTo(ConnectionActivity total) {}
+
+        /** Passes its HTTP requests in flight to {@code visitor}. */
+        default void visitRequests(OpenRequestVisitor visitor) {}
 
         /** Closes the connection immediately. */
         void disconnect();
@@ -312,6 +317,7 @@ public final class ProxyWorker {
             startTicking();
         }
         long nowNanos = System.nanoTime();
+        adoptedNanos = nowNanos;
         boolean tiesChanged = pools.writers().adopt(next.ties());
         Set<String> removedPools = pools.adopt();
         // Both refer to the route of their last request, so an idle worker would keep its maps in memory.
@@ -334,6 +340,11 @@ public final class ProxyWorker {
             enforceTies();
         }
         held.poolsRemoved(removedPools, nowNanos);
+    }
+
+    /** Returns whether a time is before the last {@link #adopt}. */
+    public boolean isBeforeSwap(long nanos) {
+        return nanos - adoptedNanos < 0;
     }
 
     /** Applies {@code Proxy.followWriters}. */
@@ -496,6 +507,11 @@ public final class ProxyWorker {
     /** Returns a copy of the open client connections. */
     public List<Drainable> connections() {
         return List.copyOf(connections);
+    }
+
+    /** Passes all HTTP requests in flight to {@code visitor}. Visits each connection. */
+    public void visitRequests(OpenRequestVisitor visitor) {
+        connections.forEach(connection -> connection.visitRequests(visitor));
     }
 
     public void opened(Drainable connection) {

@@ -7,6 +7,7 @@ import io.headgate.proxy.stats.RouteStats;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One worker's shares of the backend canaries, and its counters for their routes. Confined to one event loop. */
@@ -16,13 +17,24 @@ public final class WorkerCanaries {
     /** The configured splits with their current weights. */
     private final IdentityHashMap<RouteAction.Split, RouteAction.Split> weighted = new IdentityHashMap<>();
 
+    /** The canaries whose pool and old pool both have a share, and since when. */
+    private final Map<String, Long> watchedSinceNanos = new HashMap<>();
+
     private final Map<CanaryRouteStats.Key, CanaryRouteStats> counters = new HashMap<>();
 
     /** Sets the share of each canary pool. An absent one gets no clients. */
     public void steer(Map<String, Integer> percentByPool) {
         percents = percentByPool;
         weighted.clear();
-        counters.keySet().removeIf(key -> !isWatched(key.canary()));
+        watchedSinceNanos.keySet().retainAll(percents.keySet());
+        percents.forEach((canary, percent) -> {
+            if (percent > 0 && percent < 100) {
+                watchedSinceNanos.putIfAbsent(canary, System.nanoTime());
+            } else {
+                watchedSinceNanos.remove(canary);
+            }
+        });
+        counters.keySet().removeIf(key -> !watchedSinceNanos.containsKey(key.canary()));
     }
 
     /** Forgets the splits of earlier configurations. */
@@ -40,24 +52,46 @@ public final class WorkerCanaries {
         return current;
     }
 
-    private boolean isWatched(String canary) {
-        int percent = percents.getOrDefault(canary, 0);
-        return percent > 0 && percent < 100;
-    }
-
-    /** Returns the counters of a route's requests to {@code pool}; null unless both of its pools have a share. */
-    public @Nullable RouteStats stats(Route route, String canary, String pool) {
-        if (!isWatched(canary)) {
+    /**
+     * Returns the counters of a request on a route with a canary. Returns null unless both pools have had a share since
+     * the request began, and it was forwarded to one of them.
+     */
+    public @Nullable RouteStats stats(Route route, @Nullable String pool, long startNanos) {
+        if (pool == null
+                || !(route.action() instanceof RouteAction.Split split)
+                || split.canary() == null
+                || !split.pools().contains(pool)) {
+            return null;
+        }
+        Long sinceNanos = watchedSinceNanos.get(split.canary());
+        if (sinceNanos == null || startNanos - sinceNanos < 0) {
             return null;
         }
         CanaryRouteStats stats = counters.computeIfAbsent(
-                new CanaryRouteStats.Key(canary, route.host(), route.name()), _ -> new CanaryRouteStats());
-        return pool.equals(canary) ? stats.canary() : stats.oldPool();
+                new CanaryRouteStats.Key(split.canary(), route.host(), route.name()), _ -> new CanaryRouteStats());
+        return pool.equals(split.canary()) ? stats.canary() : stats.oldPool();
     }
 
-    /** Adds the counters to {@code total}, and resets them. */
-    public void moveTo(Map<CanaryRouteStats.Key, CanaryRouteStats> total) {
+    /**
+     * Adds the counters to {@code total}, and resets them. They have the change in the requests in flight since the
+     * last call.
+     *
+     * @param requests passes the worker's requests in flight to a visitor
+     */
+    public void moveTo(Map<CanaryRouteStats.Key, CanaryRouteStats> total, Consumer<OpenRequestVisitor> requests) {
+        long nowNanos = System.nanoTime();
+        requests.accept(counter(nowNanos, 1));
         counters.forEach((key, stats) -> stats.addTo(total.computeIfAbsent(key, _ -> new CanaryRouteStats())));
         counters.clear();
+        requests.accept(counter(nowNanos, -1));
+    }
+
+    private OpenRequestVisitor counter(long nowNanos, int count) {
+        return (route, pool, startNanos) -> {
+            RouteStats stats = stats(route, pool, startNanos);
+            if (stats != null) {
+                stats.addOpen(nowNanos - startNanos, count);
+            }
+        };
     }
 }

@@ -1,0 +1,115 @@
+package io.headgate.server.traffic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.proxy.stats.CanaryRouteStats;
+import io.headgate.proxy.stats.RouteStats;
+import io.headgate.server.testing.RunningNode;
+import io.headgate.testkit.Await;
+import io.headgate.testkit.StubBackend;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The counts of requests in flight, by which rollouts and canaries detect a backend that never responds. */
+final class OpenRequestsTest {
+    private final Semaphore arrivals = new Semaphore(0);
+    private final Semaphore responses = new Semaphore(0);
+    private final StubBackend backend = StubBackend.start(_ -> {
+        arrivals.release();
+        responses.acquire();
+        return StubBackend.Reply.of(500);
+    });
+    private final RunningNode node = new RunningNode();
+
+    @AfterEach
+    void stop() {
+        responses.release(10);
+        node.close();
+        backend.close();
+    }
+
+    private void apply(String route) throws Exception {
+        node.apply("""
+                listeners: { web: { bind: "127.0.0.1:80" } }
+                hosts: { "*": { routes: [{ name: all, %s }] } }
+                pools: { old: { endpoints: ["127.0.0.1:%2$d"] }, next: { endpoints: ["127.0.0.1:%2$d"] } }
+                """.formatted(route, backend.port()), /* adminBind= */ null);
+    }
+
+    /** Returns when the backend has the request. */
+    private CompletableFuture<HttpResponse<Void>> send() throws InterruptedException {
+        var uri =
+                URI.create("http://127.0.0.1:" + node.proxy.localAddress("web").getPort());
+        var response =
+                node.client.sendAsync(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.discarding());
+        arrivals.acquire();
+        return response;
+    }
+
+    private void finish(CompletableFuture<HttpResponse<Void>> response) {
+        responses.release();
+        assertThat(response.join().statusCode()).isEqualTo(500);
+    }
+
+    private RouteStats route() {
+        return node.proxy.statsWithOpenRequests().route("*", "all");
+    }
+
+    private static long open(RouteStats stats) {
+        return Arrays.stream(stats.openBuckets()).sum();
+    }
+
+    /** Returns what both pools have counted since the last call. */
+    private RouteStats takeSplit() {
+        var both = new RouteStats();
+        for (CanaryRouteStats stats : node.proxy.takeCanaryStats().values()) {
+            stats.oldPool().addTo(both);
+            stats.canary().addTo(both);
+        }
+        return both;
+    }
+
+    @Test
+    void aRequestIsOpenUntilItEndsAndItsErrorBelongsToTheConfigurationThatRoutedIt() throws Exception {
+        apply("pool: old");
+        var earlier = send();
+        assertThat(open(route())).isOne();
+        Await.until("an older request", () -> route().openBuckets()[0] == 0 && open(route()) == 1);
+
+        apply("pool: next");
+        finish(earlier);
+        finish(send());
+
+        assertThat(open(route())).isZero();
+        assertThat(route().responses(5)).isEqualTo(2);
+        assertThat(route().earlierErrors()).isOne();
+    }
+
+    @Test
+    void aCanaryCountsTheChangeInOpenRequestsButNoneFromBeforeItsStart() throws Exception {
+        apply("split: { old: 100, next: 0 }, canary: next");
+        node.proxy.steerCanaries(Map.of());
+        var before = send();
+        node.proxy.steerCanaries(Map.of("next", 50));
+        assertThat(open(takeSplit())).isZero();
+        finish(before);
+
+        var during = send();
+        RouteStats first = takeSplit();
+        assertThat(open(first)).isOne();
+        assertThat(first.responses()).isZero();
+        assertThat(open(takeSplit())).isZero();
+        finish(during);
+
+        RouteStats last = takeSplit();
+        assertThat(open(last)).isEqualTo(-1);
+        assertThat(last.responses(5)).isOne();
+    }
+}
