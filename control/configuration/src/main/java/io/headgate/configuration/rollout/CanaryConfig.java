@@ -32,6 +32,7 @@ public record CanaryConfig(
             RolloutSignal.SERVER_ERRORS,
             RolloutSignal.CLIENT_ERRORS,
             RolloutSignal.NOT_FOUND,
+            RolloutSignal.REDIRECTS,
             RolloutSignal.LATENCY,
             RolloutSignal.RETRIES,
             RolloutSignal.HEALTH);

@@ -15,6 +15,8 @@ public enum RolloutSignal implements ConfigKeyword {
     CLIENT_ERRORS("4xx"),
     /** Responses with the status 404, and requests that match no host or route. */
     NOT_FOUND("not-found"),
+    /** Responses with a 3xx status other than 304. */
+    REDIRECTS("3xx"),
     LATENCY("latency"),
     RETRIES("retries"),
     /** Connections that are rejected, fail their TLS handshake, or end without a request. */

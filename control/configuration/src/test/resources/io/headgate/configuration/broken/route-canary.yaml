@@ -22,5 +22,5 @@ pools:
 #> 9:106 hosts.*.routes[4].canary.bake: 1s (expected: 5s..24h)
 #> 10:68 hosts.*.routes[5].canary.pool: required key is missing
 #> 10:78 hosts.*.routes[5].canary.steps[0]: 5 is a number (expected: a percentage, 0%..100%)
-#> 10:91 hosts.*.routes[5].canary.ignore[0]: dns (expected: one of 5xx, 4xx, not-found, latency, retries, health)
+#> 10:91 hosts.*.routes[5].canary.ignore[0]: dns (expected: one of 5xx, 4xx, not-found, 3xx, latency, retries, health)
 #> 12:70 hosts.*.routes[7].canary: next is also the canary of hosts.*.routes[6]. Give both routes the same old pool, steps, bake and ignore.

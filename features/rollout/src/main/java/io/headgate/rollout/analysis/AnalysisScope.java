@@ -2,6 +2,7 @@ package io.headgate.rollout.analysis;
 
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.HostConfig;
+import io.headgate.configuration.model.RouteConfig;
 import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.configuration.rollout.RolloutPolicy;
 import io.headgate.configuration.rollout.RolloutSignal;
@@ -13,13 +14,14 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * The part of a node's traffic that a change concerns, and the effects that its author intends. Stored as JSON.
  *
  * @param isGeneral whether it may affect every host and pool, in which case the next two are empty
- * @param hosts the ids of the hosts whose traffic verifies the change. All hosts are watched for harm.
- * @param pools the pools whose health checks are watched
+ * @param hosts the ids of the changed hosts. Their traffic verifies the change, but all hosts are watched for harm.
+ * @param pools the changed pools. The traffic of their routes verifies the change too.
  * @param removals what may disappear although it has traffic: {@code HOST}, {@code HOST/ROUTE}, {@code listeners/NAME},
  *     {@code dns/NAME} or {@code dns}
  */
@@ -47,39 +49,42 @@ public record AnalysisScope(
             Configuration next,
             List<RolloutSignal> ignored,
             List<String> removals) {
-        Set<String> changedHosts = new HashSet<>();
-        Set<String> changedPools = new HashSet<>();
+        SortedSet<String> hosts = new TreeSet<>();
+        SortedSet<String> pools = new TreeSet<>();
         for (ConfigObjectId id : changed) {
             switch (id.kind()) {
-                case "hosts" -> changedHosts.add(id.name().toLowerCase(Locale.ROOT));
-                case "pools" -> changedPools.add(id.name());
+                case "hosts" -> hosts.add(id.name().toLowerCase(Locale.ROOT));
+                case "pools" -> pools.add(id.name());
                 case RolloutPolicy.KEY -> {}
                 default -> {
                     return general(ignored, removals);
                 }
             }
         }
-        SortedSet<String> hosts = new TreeSet<>();
-        SortedSet<String> pools = new TreeSet<>(changedPools);
-        for (HostConfig host : next.hosts()) {
-            if (changedHosts.contains(host.id())) {
-                hosts.add(host.id());
-                pools.addAll(host.reachablePools());
-            } else if (!Collections.disjoint(changedPools, host.reachablePools())) {
-                hosts.add(host.id());
-            }
-        }
-        return hosts.isEmpty() || hosts.size() + pools.size() > MAX_NAMES
+        boolean concernsAHost = next.hosts().stream()
+                .anyMatch(host -> hosts.contains(host.id()) || !Collections.disjoint(pools, host.reachablePools()));
+        return !concernsAHost || hosts.size() + pools.size() > MAX_NAMES
                 ? general(ignored, removals)
                 : new AnalysisScope(/* isGeneral= */ false, List.copyOf(hosts), List.copyOf(pools), ignored, removals);
     }
 
-    boolean includesHost(String host) {
-        return isGeneral || hosts.contains(host);
+    /** Returns whether a route's requests verify the change. */
+    boolean includes(HostConfig host, RouteConfig route) {
+        return isGeneral
+                || hosts.contains(host.id())
+                || route.reachablePools().stream().anyMatch(pools::contains);
     }
 
-    boolean includesPool(String pool) {
-        return isGeneral || pools.contains(pool);
+    /** Returns a test for the pools whose health is watched: the changed ones, and those of the changed hosts. */
+    Predicate<String> watchedPools(Configuration active) {
+        if (isGeneral) {
+            return _ -> true;
+        }
+        Set<String> watched = new HashSet<>(pools);
+        active.hosts().stream()
+                .filter(host -> hosts.contains(host.id()))
+                .forEach(host -> watched.addAll(host.reachablePools()));
+        return watched::contains;
     }
 
     /** Returns whether the object with this name, or a part of it, may be removed. */

@@ -1,6 +1,7 @@
 package io.headgate.rollout.analysis;
 
 import io.headgate.balance.EndpointHealth;
+import io.headgate.balance.EndpointView;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.ListenerConfig;
@@ -13,12 +14,14 @@ import io.headgate.proxy.stats.ProxyStats;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
@@ -37,6 +40,9 @@ public final class NodeSampler {
     private Configuration stable;
 
     private Map<String, HostConfig> stableHosts;
+
+    /** The ids of each pool's endpoints before the candidate. */
+    private final Map<String, Set<String>> stableEndpoints = new HashMap<>();
 
     /** The names that the candidate leaves without a certificate. */
     private List<String> uncertified = List.of();
@@ -58,8 +64,18 @@ public final class NodeSampler {
         return configuration.hosts().stream().collect(Collectors.toMap(HostConfig::id, host -> host));
     }
 
-    /** Notes that another configuration has become active. */
+    /** Notes that another configuration has become active. Precedes the {@link #restart} for it. */
     public void serve(Configuration next, boolean hasCandidate) {
+        if (hasCandidate && !isCandidate) {
+            stableEndpoints.clear();
+            previous.proxy()
+                    .pools()
+                    .forEach((pool, view) -> stableEndpoints.put(
+                            pool,
+                            view.endpoints().stream()
+                                    .map(endpoint -> endpoint.spec().id())
+                                    .collect(Collectors.toSet())));
+        }
         active = next;
         isCandidate = hasCandidate;
         if (!hasCandidate) {
@@ -85,9 +101,8 @@ public final class NodeSampler {
         List<SignalReading> readings = new ArrayList<>();
         FailureTally concerned = FailureTally.ZERO;
         for (HostConfig host : active.hosts()) {
-            FailureTally responses = routes.sample(
-                    host, stableHosts.get(host.id()), isCandidate, previous.proxy(), counters.proxy(), readings);
-            concerned = scope.includesHost(host.id()) ? concerned.plus(responses) : concerned;
+            concerned = concerned.plus(routes.sample(
+                    host, stableHosts.get(host.id()), isCandidate, previous.proxy(), counters.proxy(), readings));
         }
         Set<BoundAddress> bound = new HashSet<>();
         FailureTally others =
@@ -213,8 +228,9 @@ public final class NodeSampler {
     }
 
     private void checkHealth(ProxyStats stats, List<SignalReading> into) {
+        Predicate<String> isWatched = scope.watchedPools(active);
         stats.pools().forEach((pool, view) -> {
-            if (!scope.includesPool(pool)) {
+            if (!isWatched.test(pool)) {
                 return;
             }
             Map<String, Set<EndpointHealth>> bySite = new TreeMap<>();
@@ -222,12 +238,21 @@ public final class NodeSampler {
                     .filter(endpoint -> !endpoint.spec().draining())
                     .forEach(endpoint -> bySite.computeIfAbsent(
                                     endpoint.spec().site(), _ -> EnumSet.noneOf(EndpointHealth.class))
-                            .add(endpoint.health()));
+                            .add(health(pool, endpoint)));
             bySite.forEach((site, statuses) -> {
                 if (statuses.contains(EndpointHealth.UNHEALTHY) && !statuses.contains(EndpointHealth.HEALTHY)) {
                     into.add(failing("pool " + pool + (site.isEmpty() ? "" : " at " + site), RolloutSignal.HEALTH));
                 }
             });
         });
+    }
+
+    /** A new endpoint that is ejected has failed its requests, although other sites may hide that from clients. */
+    private EndpointHealth health(String pool, EndpointView endpoint) {
+        boolean isNew = isCandidate
+                && !stableEndpoints
+                        .getOrDefault(pool, Set.of())
+                        .contains(endpoint.spec().id());
+        return isNew && endpoint.ejected() ? EndpointHealth.UNHEALTHY : endpoint.health();
     }
 }

@@ -43,7 +43,7 @@ final class RouteSampler {
     }
 
     /**
-     * Adds the readings of a host, and returns its responses with those that have a 4xx or 5xx status.
+     * Adds the readings of a host, and returns the responses that the change concerns, with the 4xx and 5xx ones.
      *
      * @param stable the same host in the stable revision; null if it is new
      */
@@ -63,6 +63,7 @@ final class RouteSampler {
         boolean isComparable = stable != null && matches(stable).equals(matches(host));
         String hostSeries = "host " + host.id();
         var whole = new Interval(new RouteStats(), new RouteStats());
+        FailureTally concerned = FailureTally.ZERO;
         Map<String, Integer> occurrences = new HashMap<>();
         for (RouteConfig route : host.routes()) {
             // The names of unnamed routes change with their positions.
@@ -72,6 +73,9 @@ final class RouteSampler {
                     new Interval(before.getOrDefault(route.name(), NOTHING), after.getOrDefault(route.name(), NOTHING));
             interval.start.addTo(whole.start);
             interval.end.addTo(whole.end);
+            if (scope.includes(host, route)) {
+                concerned = concerned.plus(interval.tally(stats -> stats.responses(4) + stats.responses(5)));
+            }
             String subject = "route " + (route.isNamed() ? route.name() + " of " + host.id() : route.name()) + " ("
                     + match + ")";
             tallies(series, host, interval, isCandidate).forEach((signal, counts) -> {
@@ -82,7 +86,7 @@ final class RouteSampler {
         }
         tallies(hostSeries, host, whole, isCandidate)
                 .forEach((signal, counts) -> into.add(SignalReading.of(hostSeries, signal, counts)));
-        return whole.tally(stats -> stats.responses(4) + stats.responses(5));
+        return concerned;
     }
 
     private static List<MatchConfig> matches(HostConfig host) {
@@ -100,6 +104,7 @@ final class RouteSampler {
                             interval.of(RouteStats::responses) - earlier,
                             interval.of(stats -> stats.responses(5)) - earlier));
             tallies.put(RolloutSignal.CLIENT_ERRORS, interval.tally(stats -> stats.responses(4) - stats.notFound()));
+            tallies.put(RolloutSignal.REDIRECTS, interval.tally(RouteStats::redirects));
             tallies.put(RolloutSignal.RETRIES, interval.tally(RouteStats::retries));
             if (!scope.removes(host.id())) {
                 tallies.put(RolloutSignal.NOT_FOUND, interval.tally(RouteStats::notFound));

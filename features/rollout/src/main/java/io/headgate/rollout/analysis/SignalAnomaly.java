@@ -68,13 +68,13 @@ public record SignalAnomaly(
         String figures = recent.words() + ", before: " + (past.total() == 0 ? "no traffic" : past.words());
         return subject + ": " + signal + ": "
                 + switch (signal) {
-                    case SERVER_ERRORS, CLIENT_ERRORS, NOT_FOUND -> "requests " + figures;
+                    case SERVER_ERRORS, CLIENT_ERRORS, NOT_FOUND, REDIRECTS -> "requests " + figures;
                     case LATENCY -> "slow responses " + figures;
                     case RETRIES -> "retried requests " + figures;
                     case CONNECTIONS -> "failed connections among requests " + figures;
                     case LAYER4 -> "clients without an endpoint " + figures;
                     case DNS -> "queries " + figures;
-                    case HEALTH -> "no endpoint passes its health check";
+                    case HEALTH -> "all endpoints are unhealthy or ejected";
                     case CERTIFICATE -> "no valid certificate covers this name";
                     case LISTENER -> "it had clients, and is no longer bound";
                     case READINESS -> "the node is not ready";

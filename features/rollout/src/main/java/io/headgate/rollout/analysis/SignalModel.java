@@ -36,7 +36,7 @@ public record SignalModel(Cause cause, double margin, double effect) {
         return switch (signal) {
             case SERVER_ERRORS, LAYER4 -> ERRORS;
             case LATENCY, RETRIES -> DEGRADATION;
-            case CLIENT_ERRORS, NOT_FOUND, CONNECTIONS, DNS -> REJECTIONS;
+            case CLIENT_ERRORS, NOT_FOUND, REDIRECTS, CONNECTIONS, DNS -> REJECTIONS;
             case HEALTH, CERTIFICATE, LISTENER, READINESS -> CHECK;
         };
     }

@@ -93,8 +93,8 @@ final class ProbationAnalysis {
     /** Notes that the node has begun to serve the file of a rollout, in place of the accepted one or of a candidate. */
     void serveCandidate(Configuration next, Rollout rollout, NodeCounters counters, long nowNanos) {
         accepted.sampler.rescope(rollout.request().scope());
-        accepted.sampler.restart(counters);
         accepted.sampler.serve(next, /* hasCandidate= */ true);
+        accepted.sampler.restart(counters);
         accepted.analyser.follow(rollout.progress().step());
         if (candidate == null) {
             accepted.analyser.serve(/* candidate= */ true);

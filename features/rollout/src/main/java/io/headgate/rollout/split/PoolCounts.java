@@ -20,6 +20,7 @@ record PoolCounts(
         long serverErrors,
         long clientErrors,
         long notFound,
+        long redirects,
         long retries,
         long cancelled,
         List<Long> buckets,
@@ -41,6 +42,7 @@ record PoolCounts(
                 stats.responses(5),
                 stats.responses(4) - stats.notFound(),
                 stats.notFound(),
+                stats.redirects(),
                 stats.retries(),
                 stats.cancelledByClient(),
                 Arrays.stream(stats.buckets()).boxed().toList(),
@@ -60,6 +62,7 @@ record PoolCounts(
                 serverErrors + sign * other.serverErrors,
                 clientErrors + sign * other.clientErrors,
                 notFound + sign * other.notFound,
+                redirects + sign * other.redirects,
                 retries + sign * other.retries,
                 cancelled + sign * other.cancelled,
                 add(buckets, other.buckets, sign),
@@ -104,6 +107,7 @@ record PoolCounts(
             case SERVER_ERRORS -> new FailureTally(responses(), serverErrors);
             case CLIENT_ERRORS -> new FailureTally(responses(), clientErrors);
             case NOT_FOUND -> new FailureTally(responses(), notFound);
+            case REDIRECTS -> new FailureTally(responses(), redirects);
             case RETRIES -> new FailureTally(responses(), retries);
             case LATENCY -> {
                 long unanswered = cancelled + sumFrom(slowBucket, open);

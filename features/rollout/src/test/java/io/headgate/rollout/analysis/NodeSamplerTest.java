@@ -9,6 +9,7 @@ import io.headgate.balance.NewWorkPolicy;
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.configuration.read.ConfigCache;
 import io.headgate.configuration.rollout.RolloutSignal;
 import io.headgate.proxy.stats.ProxyStats;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,6 +92,51 @@ class NodeSamplerTest {
                         "host shop 5xx 5 of 20 (25.0%)",
                         "host shop not-found 10 of 20 (50.0%)");
         assertThat(failures(sampler)).isEmpty();
+    }
+
+    @Test
+    void redirectsCountButRevalidationsDoNot() throws IOException {
+        NodeSampler sampler = sampler(List.of());
+        respond(0, 6, 302, FAST_NANOS);
+        respond(0, 4, 304, FAST_NANOS);
+        assertThat(failures(sampler)).contains("route shop[0] (prefix /api) 3xx 6 of 10 (60.0%)");
+    }
+
+    @Test
+    void onlyTheRoutesOfAChangedPoolVerifyItsChange() throws IOException {
+        Configuration stable = configuration(8080, "[{ match: { path: /api }, pool: app }, { respond: {} }]");
+        Function<String, NodeSampler> ofChange = object -> new NodeSampler(
+                AnalysisScope.of(List.of(ConfigObjectId.parse(object)), stable, List.of(), List.of()),
+                stable,
+                counters());
+        NodeSampler ofPool = ofChange.apply("pools/app");
+        NodeSampler ofHost = ofChange.apply("hosts/shop");
+        respond(0, 3, 200, FAST_NANOS);
+        respond(1, 100, 200, FAST_NANOS);
+
+        assertThat(ofPool.next(counters()).successes()).isEqualTo(3);
+        assertThat(ofHost.next(counters()).successes()).isEqualTo(103);
+    }
+
+    @Test
+    void anEjectedEndpointFailsItsSiteOnlyIfItIsNew() throws IOException {
+        Consumer<ProxyStats> before = stats -> stats.addPool("app", pool(ejected("a", "east"), ejected("b", "west")));
+        events.add(before);
+        NodeSampler sampler = sampler(List.of());
+        sampler.serve(configuration(8080, TWO_ROUTES), /* hasCandidate= */ true);
+        events.remove(before);
+        events.add(stats -> stats.addPool("app", pool(ejected("a", "east"), ejected("c", "west"))));
+
+        assertThat(failures(sampler)).containsExactly("pool app at west health 1 of 1 (100.0%)");
+    }
+
+    private static ProxyStats.PoolView pool(EndpointView... endpoints) {
+        return new ProxyStats.PoolView(1, /* inPanic= */ false, 1, List.of(endpoints));
+    }
+
+    private static EndpointView ejected(String id, String site) {
+        var spec = new EndpointSpec(id, site, 1, NewWorkPolicy.ALWAYS);
+        return new EndpointView(spec, EndpointHealth.HEALTHY, /* ejected= */ true, /* available= */ false, 0, 0, 0);
     }
 
     @Test

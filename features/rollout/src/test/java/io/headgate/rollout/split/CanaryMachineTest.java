@@ -29,16 +29,18 @@ final class CanaryMachineTest {
     static Stream<Arguments> harms() {
         return Stream.of(
                 Arguments.of(RolloutSignal.SERVER_ERRORS, BROKEN),
-                Arguments.of(RolloutSignal.CLIENT_ERRORS, new PoolCounts(0, 100, 0, 0, 0, GOOD.buckets(), GOOD.open())),
-                Arguments.of(RolloutSignal.NOT_FOUND, new PoolCounts(0, 0, 100, 0, 0, GOOD.buckets(), GOOD.open())),
-                Arguments.of(RolloutSignal.RETRIES, new PoolCounts(0, 0, 0, 50, 0, GOOD.buckets(), GOOD.open())),
+                Arguments.of(
+                        RolloutSignal.CLIENT_ERRORS, new PoolCounts(0, 100, 0, 0, 0, 0, GOOD.buckets(), GOOD.open())),
+                Arguments.of(RolloutSignal.NOT_FOUND, new PoolCounts(0, 0, 100, 0, 0, 0, GOOD.buckets(), GOOD.open())),
+                Arguments.of(RolloutSignal.REDIRECTS, new PoolCounts(0, 0, 0, 100, 0, 0, GOOD.buckets(), GOOD.open())),
+                Arguments.of(RolloutSignal.RETRIES, new PoolCounts(0, 0, 0, 0, 50, 0, GOOD.buckets(), GOOD.open())),
                 Arguments.of(
                         RolloutSignal.LATENCY,
-                        new PoolCounts(0, 0, 0, 0, 0, CanaryTestbed.inBucket(9, 100), GOOD.open())),
+                        new PoolCounts(0, 0, 0, 0, 0, 0, CanaryTestbed.inBucket(9, 100), GOOD.open())),
                 Arguments.of(
                         RolloutSignal.LATENCY,
-                        new PoolCounts(0, 0, 0, 0, 0, GOOD.buckets(), CanaryTestbed.inBucket(9, 50))),
-                Arguments.of(RolloutSignal.LATENCY, new PoolCounts(0, 0, 0, 0, 50, GOOD.buckets(), GOOD.open())));
+                        new PoolCounts(0, 0, 0, 0, 0, 0, GOOD.buckets(), CanaryTestbed.inBucket(9, 50))),
+                Arguments.of(RolloutSignal.LATENCY, new PoolCounts(0, 0, 0, 0, 0, 50, GOOD.buckets(), GOOD.open())));
     }
 
     @ParameterizedTest
@@ -109,7 +111,7 @@ final class CanaryMachineTest {
 
     @Test
     void aScannerThatSticksToTheCanaryDoesNotFailIt() {
-        var scanned = new PoolCounts(0, 0, 500, 0, 0, CanaryTestbed.inBucket(CanaryTestbed.FAST, 600), GOOD.open());
+        var scanned = new PoolCounts(0, 0, 500, 0, 0, 0, CanaryTestbed.inBucket(CanaryTestbed.FAST, 600), GOOD.open());
 
         assertThat(bed.run(62, responses(900, 0), scanned).percent()).isEqualTo(50);
     }

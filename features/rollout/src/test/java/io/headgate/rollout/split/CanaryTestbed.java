@@ -31,7 +31,7 @@ final class CanaryTestbed {
     }
 
     static PoolCounts responses(long total, long serverErrors) {
-        return new PoolCounts(serverErrors, 0, 0, 0, 0, inBucket(FAST, total), PoolCounts.ZERO.open());
+        return new PoolCounts(serverErrors, 0, 0, 0, 0, 0, inBucket(FAST, total), PoolCounts.ZERO.open());
     }
 
     static List<Long> inBucket(int bucket, long responses) {

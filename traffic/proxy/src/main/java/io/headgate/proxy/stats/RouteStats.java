@@ -36,6 +36,7 @@ public final class RouteStats implements RouteCounters {
     private long latencySumNanos;
     private long earlierErrors;
     private long notFound;
+    private long notModified;
     private long retries;
     private long cancelled;
     private long readTimeouts;
@@ -55,6 +56,8 @@ public final class RouteStats implements RouteCounters {
         byClass[status >= 100 && status < 600 ? status / 100 : 0]++;
         if (status == 404) {
             notFound++;
+        } else if (status == 304) {
+            notModified++;
         }
         latencySumNanos += latencyNanos;
         buckets[bucket(latencyNanos)]++;
@@ -122,6 +125,7 @@ public final class RouteStats implements RouteCounters {
         total.latencySumNanos += latencySumNanos;
         total.earlierErrors += earlierErrors;
         total.notFound += notFound;
+        total.notModified += notModified;
         total.retries += retries;
         total.cancelled += cancelled;
         total.readTimeouts += readTimeouts;
@@ -142,6 +146,11 @@ public final class RouteStats implements RouteCounters {
     /** Responses with the status 404. */
     public long notFound() {
         return notFound;
+    }
+
+    /** Responses with a 3xx status other than 304. */
+    public long redirects() {
+        return byClass[3] - notModified;
     }
 
     /** All responses. */
