@@ -182,7 +182,9 @@ public final class RolloutCommand {
         @Mixin
         private RolloutNodeOptions admin = new RolloutNodeOptions();
 
-        @Parameters(paramLabel = "NAME", description = "The pool of the backend canary.")
+        @Parameters(
+                paramLabel = "NAME",
+                description = "The pool of the backend canary. To repeat a rollout, use apply --force.")
         private String canary = "";
 
         @Override

@@ -31,6 +31,9 @@ public final class CusumScore {
 
     private double score = FLOOR;
 
+    /** The score of a replaced candidate, until its successor's first interval. */
+    private double carried = FLOOR;
+
     /** The intervals since the score was last at the floor. */
     private final ArrayDeque<FailureTally> recent = new ArrayDeque<>(0);
 
@@ -45,8 +48,15 @@ public final class CusumScore {
         recent.clear();
     }
 
+    /** Like {@link #arm}, but restores the score if the next interval shows the same harm. */
+    void rearm() {
+        carried = Math.max(carried, score);
+        arm();
+    }
+
     /** Forgets the evidence. */
     public void reset() {
+        carried = FLOOR;
         score = FLOOR;
         recent.clear();
     }
@@ -59,6 +69,8 @@ public final class CusumScore {
      */
     public List<FailureTally> add(FailureTally counts, double ratio, double seconds, double threshold) {
         double limit = Math.min(seconds, MAX_INTERVAL_SECONDS);
+        score = ratio > 0 ? Math.max(score, carried) : score;
+        carried = FLOOR;
         score = Math.clamp(score + Math.clamp(ratio, -limit, limit), FLOOR, threshold);
         if (recent.size() == MAX_RECENT_INTERVALS) {
             recent.removeFirst();

@@ -76,9 +76,9 @@ final class SeriesHistory {
         }
     }
 
-    /** Forgets the evidence against a candidate that another has replaced. */
+    /** Notes that another candidate has replaced the current one, whose evidence counts only if the harm continues. */
     void rearm() {
-        test.arm();
+        test.rearm();
     }
 
     /** Notes that the node has begun or ceased to serve the candidate. */

@@ -1,5 +1,6 @@
 package io.headgate.rollout.probation;
 
+import io.headgate.base.Json;
 import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.configuration.objects.ConfigObjects;
 import io.headgate.configuration.rollout.RolloutPolicy;
@@ -16,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,7 @@ record FileChange(List<ConfigObjectId> staged, List<ConfigObjectId> irreversible
     static FileChange between(ConfigFileVersion accepted, ConfigFileVersion next) {
         Map<ConfigObjectId, @Nullable Object> before = objects(accepted.text());
         Map<ConfigObjectId, @Nullable Object> after = objects(next.text());
-        SortedSet<ConfigObjectId> changed = new TreeSet<>(before.keySet());
+        Set<ConfigObjectId> changed = new TreeSet<>(before.keySet());
         changed.addAll(after.keySet());
         changed.removeIf(id -> id.equals(ADMIN) || Objects.equals(before.get(id), after.get(id)));
         List<ConfigObjectId> irreversible = changed.stream()
@@ -58,6 +59,14 @@ record FileChange(List<ConfigObjectId> staged, List<ConfigObjectId> irreversible
 
     private static RolloutPolicy policyOf(ConfigFileVersion accepted) {
         return Objects.requireNonNullElse(accepted.configuration().rollout(), RolloutPolicy.DEFAULT);
+    }
+
+    /** Returns a hash of a valid text that ignores comments, layout, drains and the admin endpoint. */
+    static String objectsHash(String text) {
+        Map<String, @Nullable Object> sorted = new TreeMap<>();
+        objects(text).forEach((id, object) -> sorted.put(id.toString(), object));
+        sorted.remove(ADMIN.toString());
+        return ConfigFileVersion.hashOf(Json.line(sorted));
     }
 
     /** Returns the objects of a valid text, without their drains. */
@@ -118,7 +127,7 @@ record FileChange(List<ConfigObjectId> staged, List<ConfigObjectId> irreversible
         return new RolloutRequest(
                 attribution,
                 base,
-                ConfigFileVersion.hashOf(next.text()),
+                objectsHash(next.text()) + ConfigFileVersion.hashOf(next.text()),
                 listed(Stream.concat(staged.stream(), irreversible.stream()).toList()),
                 /* force= */ false,
                 (int) StagingRules.bake(policy, staged, accepted.configuration(), next.configuration())

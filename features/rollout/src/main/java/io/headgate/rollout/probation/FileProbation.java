@@ -99,7 +99,7 @@ final class FileProbation {
     /** @throws IOException if the node is starting, and needs the stored copy but cannot load it */
     private boolean admit(String text, ConfigResult result) throws IOException {
         ProbationMachine state = state();
-        boolean isKnown = state.concerns(ConfigFileVersion.hashOf(text));
+        boolean isKnown = state.concerns(text, result instanceof ConfigResult.Valid);
         ConfigFileVersion version =
                 result instanceof ConfigResult.Valid valid ? new ConfigFileVersion(text, valid) : null;
         if (version != null) {
@@ -118,7 +118,7 @@ final class FileProbation {
         if (accepted == null || accepted.equals(text)) {
             return adopt(version, /* keepsBaseline= */ accepted != null);
         }
-        return isKnown && state.isTesting()
+        return (isKnown && state.isTesting())
                 ? served.refreshCandidate(version)
                 : propose(served.accepted(accepted), version);
     }
@@ -145,7 +145,9 @@ final class FileProbation {
         RolloutRequest request =
                 change.request(accepted, version, attribution, node.reloader().revision());
         ProbationMachine next =
-                state().isWaiting() && state().concerns(request.hash()) ? state() : state().proposed(request);
+                state().isWaiting() && state().latest().request().hash().equals(request.hash())
+                        ? state()
+                        : state().proposed(request);
         if (change.isEmergency()) {
             return promote(version, next, "it applies directly, because rollout.emergency has changed");
         }

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A waiting or tested file that the operator replaces is withdrawn, which is no verdict on it.
  *
  * @param accepted the text of the accepted file; null if that has no policy
- * @param rollout the running or last probation, whose request has the hash of its file; null before the first
+ * @param rollout the running or last probation, or null. Its request's hash is that of its file's objects, followed by
+ *     that of the text.
  * @param isHeld whether that file must not be activated
  */
 record ProbationMachine(@Nullable String accepted, @Nullable Rollout rollout, boolean isHeld) {
@@ -63,9 +64,18 @@ record ProbationMachine(@Nullable String accepted, @Nullable Rollout rollout, bo
         return isRunning() && latest().progress().mode() == Mode.PAUSED;
     }
 
-    /** Returns whether the latest rollout is that of the file with this hash. */
-    boolean concerns(String hash) {
-        return rollout != null && rollout.request().hash().equals(hash);
+    /**
+     * Returns whether the latest rollout is that of a file. A generator may rewrite a file without changing it, so one
+     * that has been served is recognised by its objects. One that was stopped is checked again after any edit.
+     */
+    boolean concerns(String text, boolean isValid) {
+        if (rollout == null) {
+            return false;
+        }
+        String hash = rollout.request().hash();
+        boolean isJudged = (isHeld || isTesting()) && rollout.progress().stage() >= 0;
+        return hash.endsWith(ConfigFileVersion.hashOf(text))
+                || (isValid && isJudged && hash.startsWith(FileChange.objectsHash(text)));
     }
 
     Rollout latest() {

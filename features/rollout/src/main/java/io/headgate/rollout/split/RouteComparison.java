@@ -71,18 +71,18 @@ final class RouteComparison {
 
     private double ratio(RolloutSignal signal, FailureTally canary, FailureTally old, int slowBucket, int percent) {
         SignalModel model = SignalModel.of(signal);
+        double successes = (double) canary.successes();
         double failures = canary.failed();
         if (model.cause() == SignalModel.Cause.CLIENT) {
             // A scanner sticks to one pool. Its errors come on top of that pool's share of the successes.
-            failures =
-                    Math.clamp((double) old.successes() * percent / (100 - percent) - canary.successes(), 0, failures);
+            failures = Math.clamp((double) old.successes() * percent / (100 - percent) - successes, 0, failures);
         }
         FailureTally reference = reference(signal, slowBucket);
         double recentRate = Objects.requireNonNull(scores.get(signal)).recent().rate();
-        double ratio = model.logLikelihoodRatio(reference, recentRate, canary.successes(), failures);
+        double ratio = model.logLikelihoodRatio(reference, recentRate, successes, failures);
         references.put(signal, reference);
         return old.rate() >= OUTAGE_RATE || old.exceeds(reference.rate())
-                ? Math.min(ratio, model.logLikelihoodRatio(old, canary.successes(), failures))
+                ? Math.min(ratio, model.logLikelihoodRatio(old, successes, failures))
                 : ratio;
     }
 

@@ -29,6 +29,8 @@ final class ModelFleet {
     @FunctionalInterface
     interface Traffic {
         /**
+         * Returns the readings of that second.
+         *
          * @param candidateSeconds for how long the node has served the candidate; -1 if it serves the stable revision
          */
         List<SignalReading> of(String node, int second, int candidateSeconds);

@@ -189,6 +189,32 @@ final class FileProbationTest {
     }
 
     @Test
+    void frequentEditsThatKeepTheHarmDoNotPostponeItsRollback() throws IOException {
+        for (int edits = 0; edits < 4 && node.rejected.isEmpty(); edits++) {
+            edit(front(500 + edits));
+            node.run(4);
+        }
+
+        assertThat(node.rollout().state()).isEqualTo("rolled-back");
+        assertThat(node.route()).isEqualTo("s200");
+    }
+
+    @Test
+    void aRewriteWithTheSameObjectsNeitherRestartsAProbationNorRepeatsIt() throws IOException {
+        for (int edits = 0; edits < 5; edits++) {
+            edit("# generated " + edits + "\n" + front(201));
+            node.run(5);
+        }
+        assertThat(node.rollout().summary()).startsWith("rollout 1 is promoted");
+        rollBack(front(503));
+
+        edit("# generated again\n" + front(503));
+
+        assertThat(node.route()).isEqualTo("s201");
+        assertThat(node.rollout().summary()).startsWith("rollout 2 is rolled back");
+    }
+
+    @Test
     void anInvalidEditNeitherEndsTheProbationNorPreventsItsRollback() throws IOException {
         edit(front(503));
 
