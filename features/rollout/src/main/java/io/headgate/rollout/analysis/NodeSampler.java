@@ -9,6 +9,7 @@ import io.headgate.configuration.rollout.RolloutSignal;
 import io.headgate.dns.QueryOutcome;
 import io.headgate.dns.server.DnsListenerStats;
 import io.headgate.proxy.stats.DisconnectReason;
+import io.headgate.proxy.stats.EndpointStats;
 import io.headgate.proxy.stats.ListenerStats;
 import io.headgate.proxy.stats.ProxyStats;
 import java.util.ArrayList;
@@ -238,7 +239,12 @@ public final class NodeSampler {
                     .filter(endpoint -> !endpoint.spec().draining())
                     .forEach(endpoint -> bySite.computeIfAbsent(
                                     endpoint.spec().site(), _ -> EnumSet.noneOf(EndpointHealth.class))
-                            .add(health(pool, endpoint)));
+                            .add(endpoint.health()));
+            view.endpoints().stream()
+                    .filter(endpoint -> isNewAndBroken(pool, endpoint, stats))
+                    .forEach(endpoint -> into.add(failing(
+                            SignalAnomaly.NEW_ENDPOINT + endpoint.spec().id() + " of pool " + pool,
+                            RolloutSignal.HEALTH)));
             bySite.forEach((site, statuses) -> {
                 if (statuses.contains(EndpointHealth.UNHEALTHY) && !statuses.contains(EndpointHealth.HEALTHY)) {
                     into.add(failing("pool " + pool + (site.isEmpty() ? "" : " at " + site), RolloutSignal.HEALTH));
@@ -247,12 +253,15 @@ public final class NodeSampler {
         });
     }
 
-    /** A new endpoint that is ejected has failed its requests, although other sites may hide that from clients. */
-    private EndpointHealth health(String pool, EndpointView endpoint) {
-        boolean isNew = isCandidate
-                && !stableEndpoints
-                        .getOrDefault(pool, Set.of())
-                        .contains(endpoint.spec().id());
-        return isNew && endpoint.ejected() ? EndpointHealth.UNHEALTHY : endpoint.health();
+    /** Ejection hides such an endpoint from the gates on requests. One that has mostly worked may be in an outage. */
+    private boolean isNewAndBroken(String pool, EndpointView endpoint, ProxyStats stats) {
+        String id = endpoint.spec().id();
+        if (!isCandidate
+                || !endpoint.ejected()
+                || stableEndpoints.getOrDefault(pool, Set.of()).contains(id)) {
+            return false;
+        }
+        EndpointStats counters = stats.endpoints().getOrDefault(pool, Map.of()).get(id);
+        return counters != null && 2 * counters.failures() >= counters.requests();
     }
 }

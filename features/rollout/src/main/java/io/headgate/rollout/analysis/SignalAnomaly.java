@@ -19,6 +19,8 @@ public record SignalAnomaly(
         Level level,
         FailureTally recent,
         FailureTally past) {
+    /** Starts the subject of a health anomaly that is about one endpoint. */
+    static final String NEW_ENDPOINT = "new endpoint ";
 
     /** A rise this many times as large as another is not the same problem. */
     private static final int COMPARABLE = 3;
@@ -74,7 +76,10 @@ public record SignalAnomaly(
                     case CONNECTIONS -> "failed connections among requests " + figures;
                     case LAYER4 -> "clients without an endpoint " + figures;
                     case DNS -> "queries " + figures;
-                    case HEALTH -> "all endpoints are unhealthy or ejected";
+                    case HEALTH ->
+                        subject.startsWith(NEW_ENDPOINT)
+                                ? "most of its requests have failed, and it is ejected"
+                                : "no endpoint passes its health check";
                     case CERTIFICATE -> "no valid certificate covers this name";
                     case LISTENER -> "it had clients, and is no longer bound";
                     case READINESS -> "the node is not ready";

@@ -119,15 +119,21 @@ class NodeSamplerTest {
     }
 
     @Test
-    void anEjectedEndpointFailsItsSiteOnlyIfItIsNew() throws IOException {
+    void anEjectedEndpointFailsOnlyIfItIsNewAndHasMostlyFailed() throws IOException {
         Consumer<ProxyStats> before = stats -> stats.addPool("app", pool(ejected("a", "east"), ejected("b", "west")));
         events.add(before);
         NodeSampler sampler = sampler(List.of());
         sampler.serve(configuration(8080, TWO_ROUTES), /* hasCandidate= */ true);
         events.remove(before);
-        events.add(stats -> stats.addPool("app", pool(ejected("a", "east"), ejected("c", "west"))));
+        events.add(stats -> {
+            stats.addPool("app", pool(ejected("a", "east"), ejected("c", "east"), ejected("d", "east")));
+            Map.of("a", 5, "c", 5, "d", 100).forEach((id, requests) -> {
+                stats.endpoint("app", id).requests = requests;
+                stats.endpoint("app", id).failures = 5;
+            });
+        });
 
-        assertThat(failures(sampler)).containsExactly("pool app at west health 1 of 1 (100.0%)");
+        assertThat(failures(sampler)).containsExactly("new endpoint c of pool app health 1 of 1 (100.0%)");
     }
 
     private static ProxyStats.PoolView pool(EndpointView... endpoints) {
