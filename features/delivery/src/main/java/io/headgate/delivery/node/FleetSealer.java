@@ -2,7 +2,6 @@ package io.headgate.delivery.node;
 
 import io.headgate.component.NodeContext;
 import io.headgate.component.config.NodeConfigWatcher;
-import io.headgate.delivery.manage.KeySealer;
 import io.headgate.delivery.manage.SecretSealer;
 import io.headgate.delivery.manage.SubscriptionAdmin;
 import io.headgate.events.EventStoreRejection;

@@ -1,5 +1,6 @@
 package io.headgate.rollout.analysis;
 
+import io.headgate.base.AddressText;
 import io.headgate.configuration.model.ListenerConfig;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -35,7 +36,7 @@ public record BoundAddress(String port, @Nullable InetAddress ip, boolean isIpv4
         if (ip == null || next.stream().noneMatch(other -> other.port.equals(port))) {
             return port;
         }
-        return port + " on " + (ip.isAnyLocalAddress() ? "some addresses" : ip.getHostAddress());
+        return port + " on " + (ip.isAnyLocalAddress() ? "some addresses" : AddressText.of(ip));
     }
 
     private boolean covers(BoundAddress other) {

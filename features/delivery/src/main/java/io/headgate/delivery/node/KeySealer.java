@@ -1,5 +1,6 @@
-package io.headgate.delivery.manage;
+package io.headgate.delivery.node;
 
+import io.headgate.delivery.manage.SecretSealer;
 import io.headgate.events.EventStoreRejection;
 import io.headgate.fleet.secrets.SealingKeys;
 import io.headgate.fleet.secrets.Secret;
