@@ -108,7 +108,7 @@ final class MetricsTest {
               - { name: dropped, match: { path: /dropped }, drop: true }
               - { name: stats, match: { path: /stats }, stats: nginx }
               - { name: php, match: { path: /php }, pool: php, cgi: { root: /nonexistent } }
-              - { name: next, match: { path: /next }, split: { api: 1, next: 0 }, canary: next }
+              - { name: next, match: { path: /next }, split: { last: 1, next: 0 }, canary: next }
               - { name: all, pool: api, limits: [all, live, monthly] }
         topics: { orders: {} }
         data-stores: { orders: { initial-writer: east } }
@@ -123,6 +123,7 @@ final class MetricsTest {
         pools:
           api: { endpoints: { east: ["127.0.0.1:1"] } }
           old: { endpoints: { east: ["127.0.0.1:2"] } }
+          last: { health: /, endpoints: { east: ["127.0.0.1:5"] } }
           next: { endpoints: { east: ["127.0.0.1:4"] } }
           php: { protocol: fastcgi, endpoints: { east: ["127.0.0.1:3"] } }
         scaling: { api: { pool: api, site: east, max-replicas: 2, replica: { requests: 10 } } }

@@ -2,6 +2,7 @@ package io.headgate.server.traffic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.balance.EndpointView;
 import io.headgate.server.testing.NodeProcess;
 import io.headgate.server.testing.RunningNode;
 import io.headgate.server.testing.RunningStore;
@@ -63,7 +64,7 @@ final class BackendCanaryTest {
                     error-pages: [{ status: 500, internal-redirect: /sorry }]
                   - { match: { path: /sorry }, respond: { body: sorry } }
             pools:
-              old: { endpoints: ["127.0.0.1:%d"] }
+              old: { health: { tcp: true, interval: 200ms }, endpoints: ["127.0.0.1:%d"] }
               good: { endpoints: ["127.0.0.1:%d"] }
               bad: { endpoints: ["127.0.0.1:%d"] }
             """.formatted(port, old.port(), good.port(), bad.port());
@@ -133,6 +134,26 @@ final class BackendCanaryTest {
                     .extracting(NodeEvent::message)
                     .contains("canary good is at 25%", "canary good is at 50%");
             assertThat(node.revision()).isEqualTo(1);
+
+            changeThePromotedPoolAfterTheOldOneHasStopped(node);
+        }
+    }
+
+    private void changeThePromotedPoolAfterTheOldOneHasStopped(RunningNode node) throws Exception {
+        old.close();
+        Await.until(
+                "the failed checks",
+                () -> node.proxy.poolViews().get("old").endpoints().stream().noneMatch(EndpointView::available));
+        node.apply(
+                configuration().replace("good: { endpoints", "good: { policy: random, endpoints"),
+                RunningNode.ANY_PORT);
+        Await.until("the new start", () -> {
+            node.maintain();
+            return node.ask("/metrics").body().contains("headgate_backend_canary_percent{canary=\"good\"} 25");
+        });
+
+        for (int i = 0; i < CLIENTS; i++) {
+            assertThat(node.request("web", "/good").body()).isEqualTo("good");
         }
     }
 

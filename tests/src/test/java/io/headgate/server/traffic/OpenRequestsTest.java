@@ -39,7 +39,9 @@ final class OpenRequestsTest {
         node.apply("""
                 listeners: { web: { bind: "127.0.0.1:80" } }
                 hosts: { "*": { routes: [{ name: all, %s }] } }
-                pools: { old: { endpoints: ["127.0.0.1:%2$d"] }, next: { endpoints: ["127.0.0.1:%2$d"] } }
+                pools:
+                  old: { health: { tcp: true }, endpoints: ["127.0.0.1:%2$d"] }
+                  next: { endpoints: ["127.0.0.1:%2$d"] }
                 """.formatted(route, backend.port()), /* adminBind= */ null);
     }
 

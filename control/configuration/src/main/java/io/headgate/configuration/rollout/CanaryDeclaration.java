@@ -34,8 +34,8 @@ public record CanaryDeclaration(CanaryConfig config, String definition) {
     }
 
     /**
-     * Returns the canaries of these hosts in the order of the file, and reports routes that disagree about one. Skips
-     * invalid ones, whose errors the reader of their route reports.
+     * Returns the canaries of these hosts in the order of the file, and reports routes that disagree about one, or
+     * whose old pool is unchecked. Skips invalid ones, whose errors the reader of their route reports.
      *
      * @param pools returns the value of a pool by its name, or null
      */
@@ -58,6 +58,13 @@ public record CanaryDeclaration(CanaryConfig config, String definition) {
                             Kind.CONFLICT,
                             config.pool() + " is also the canary of " + paths.get(config.pool())
                                     + ". Give both routes the same old pool, steps, bake and ignore.");
+                } else if (pools.apply(config.oldPool()) instanceof YamlNode.Mapping old
+                        && !old.members().containsKey("health")) {
+                    // A change of its pool starts even a promoted canary again.
+                    canary.error(
+                            Kind.CONFLICT,
+                            "the old pool " + config.oldPool() + " has no health check, so clients could return to"
+                                    + " its backends after they have stopped. Add one, such as health: { tcp: true }.");
                 }
             }
         }

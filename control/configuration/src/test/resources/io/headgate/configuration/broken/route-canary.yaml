@@ -10,8 +10,9 @@ hosts:
       - { match: { path: /f }, split: { api: 1, next: 0 }, canary: { steps: [5], ignore: [dns] } }
       - { match: { path: /g }, split: { api: 1, next: 0 }, canary: next }
       - { match: { path: /h }, split: { other: 1, next: 0 }, canary: next }
+      - { match: { path: /i }, split: { other: 1, api: 0 }, canary: api }
 pools:
-  api: { endpoints: ["127.0.0.1:9000"] }
+  api: { health: /, endpoints: ["127.0.0.1:9000"] }
   next: { endpoints: ["127.0.0.1:9001"] }
   other: { endpoints: ["127.0.0.1:9002"] }
 #> 5:43 hosts.*.routes[0].canary: applies only to routes with split, such as { api: 100, api-next: 0 }
@@ -24,3 +25,4 @@ pools:
 #> 10:78 hosts.*.routes[5].canary.steps[0]: 5 is a number (expected: a percentage, 0%..100%)
 #> 10:91 hosts.*.routes[5].canary.ignore[0]: dns (expected: one of 5xx, 4xx, not-found, 3xx, latency, retries, health)
 #> 12:70 hosts.*.routes[7].canary: next is also the canary of hosts.*.routes[6]. Give both routes the same old pool, steps, bake and ignore.
+#> 13:69 hosts.*.routes[8].canary: the old pool other has no health check, so clients could return to its backends after they have stopped. Add one, such as health: { tcp: true }.

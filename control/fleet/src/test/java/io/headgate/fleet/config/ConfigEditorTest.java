@@ -493,8 +493,10 @@ class ConfigEditorTest {
     @Test
     void noCanaryIsDeclaredWhileANodeWouldRejectIt() {
         apply(FRONT);
-        String canary =
-                pool("next", 3) + "\nhosts: { '*': { routes: [{ split: { api: 1, next: 0 }, canary: next }] } }";
+        String canary = """
+            pools: { checked: { health: /, endpoints: ["127.0.0.1:3"] } }
+            hosts: { "*": { routes: [{ split: { checked: 1, api: 0 }, canary: api }] } }
+            """;
         NodeReport old = NodeReport.builder("old", "id").featureLevel(3).build();
         store.put(old.key(), old.value());
 
