@@ -290,10 +290,11 @@ final class LeaderRequestHandler {
                         + ". Start or remove those members first."));
     }
 
+    /** A member has no name until it has announced one. */
     private static String nameOf(AppliedState state, long member) {
         MemberDirectoryEntry known = state.directory().get(member);
         return known == null || known.member().name().isEmpty()
-                ? Long.toHexString(member)
+                ? "member " + Long.toHexString(member)
                 : known.member().name();
     }
 

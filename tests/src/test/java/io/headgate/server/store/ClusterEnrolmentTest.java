@@ -214,6 +214,9 @@ final class ClusterEnrolmentTest {
             start(witness);
         }
         awaitVoters(3);
+        Await.until(
+                "the name of w2",
+                () -> run("store member list" + operator).out().contains(" w2 "));
         Objects.requireNonNull(processes.get("w2")).close();
         // The leader needs a few seconds to miss w2, and a removal in that time would go ahead.
         Path contact = directory.resolve("m1/data/cluster/members");
@@ -272,7 +275,12 @@ final class ClusterEnrolmentTest {
         awaitVoters(2);
 
         operator = operator.replace(":" + clientPorts.get("m1"), ":" + clientPorts.get("w1"));
+        Path known = directory.resolve("credentials/cluster/members");
+        String founder = "127.0.0.1:" + clientPorts.get("m1") + "\n";
+        Files.writeString(known, founder);
         succeed("cluster remove m1" + operator);
+        assertThat(known).content().contains(":" + clientPorts.get("w1"));
+        Files.writeString(known, founder);
         Objects.requireNonNull(processes.get("m1")).close();
         String join = joinCommand("member");
         Path keys = directory.resolve("m2/data/cluster/sealing.keys");

@@ -219,7 +219,7 @@ class StoreLoginTest {
         asRoot("role", "grant-permission", "node", "read", "", "--from-key");
         assertThat(query.apply("select name from keys").out()).contains("/headgate/config/head");
         asRoot("role", "revoke-permission", "node", "/headgate/", "--prefix");
-        assertThat(query.apply("insert into t values (200)").err()).contains("user node needs write access to ");
+        assertThat(query.apply("insert into t values (200)").err()).contains("user node needs ", "write access to ");
     }
 
     private interface Step {

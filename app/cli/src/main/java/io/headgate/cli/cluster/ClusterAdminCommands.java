@@ -201,8 +201,10 @@ final class ClusterAdminCommands {
         void run() throws IOException {
             client.check("--ttl", ttl, ClusterAuthority.TOKEN_TTLS);
             var create = new EnrolmentCall.CreateToken(role, ttl.toSeconds(), uses);
+            // The list in the credentials can be a minute old, and name only members that have been replaced.
+            String member =
+                    EnrolmentClient.firstRunning(send(new EnrolmentCall.Renew()).members());
             JoinToken token = send(create);
-            String member = EnrolmentClient.firstRunning(credentials().members());
             client.print(
                     ClusterCommand.joinCommand(member, token) + "\n",
                     new TreeMap<>(Map.of("id", token.id(), "token", token.text(), "member", member)));
@@ -238,6 +240,8 @@ final class ClusterAdminCommands {
         @Override
         void run() throws IOException {
             ClusterInventory before = send(new EnrolmentCall.Inspect());
+            // Saves the current members, because the credentials may know only the one that is removed.
+            credentials().install(send(new EnrolmentCall.Renew()));
             ClusterInventory after = send(new EnrolmentCall.Remove(name));
             String advice = before.machines().stream()
                     .filter(each -> each.name().equals(name))
