@@ -13,6 +13,7 @@ import io.headgate.handover.InheritedSockets;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.route.ProxySnapshot;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -100,9 +101,18 @@ final class Ipv4ListenerTest {
                 .compile(((ConfigResult.Valid) result).configuration(), ++revision);
     }
 
-    private void assertAccepts(String protocol, boolean ipv6) throws IOException {
-        assertThat(accepts(protocol, IPV4)).as("IPv4").isTrue();
-        assertThat(accepts(protocol, IPV6)).as("IPv6").isEqualTo(ipv6);
+    private void assertAccepts(String protocol, boolean ipv6) throws Exception {
+        assertAccepts(protocol, IPV4, /* isExpected= */ true);
+        assertAccepts(protocol, IPV6, ipv6);
+    }
+
+    private void assertAccepts(String protocol, InetAddress address, boolean isExpected) throws Exception {
+        if (isExpected) {
+            assertThat(accepts(protocol, address)).as(address.toString()).isTrue();
+        } else {
+            // NIO releases a closed socket at its next selection, which can be after the reload has returned.
+            Await.until("a refusal on " + address, () -> !accepts(protocol, address));
+        }
     }
 
     private boolean accepts(String protocol, InetAddress address) throws IOException {
@@ -138,7 +148,7 @@ final class Ipv4ListenerTest {
 
     @ParameterizedTest
     @CsvSource({"EPOLL, http, 0.0.0.0", "NIO, http, ''", "EPOLL, http, [::]", "EPOLL, tcp, [::]", "EPOLL, udp, ''"})
-    void aReloadClosesAndOpensIpv6(IoTransport transport, String protocol, String both) throws IOException {
+    void aReloadClosesAndOpensIpv6(IoTransport transport, String protocol, String both) throws Exception {
         assumeTrue(NetworkInterface.getByInetAddress(IPV6) != null);
         try (var proxy = new Proxy(2, transport, _ -> {})) {
             for (String host : List.of("ipv4", both, "ipv4")) {
@@ -151,7 +161,7 @@ final class Ipv4ListenerTest {
     @ParameterizedTest
     @CsvSource({"EPOLL, http", "NIO, http", "EPOLL, tcp", "EPOLL, udp"})
     void aReloadMovesBetweenAWildcardAndTheAddressesThatItCovers(IoTransport transport, String protocol)
-            throws IOException {
+            throws Exception {
         assumeTrue(NetworkInterface.getByInetAddress(IPV6) != null);
         try (var proxy = new Proxy(2, transport, _ -> {})) {
             for (String hosts : List.of("[::]", "ipv4 [::1]", "[::]", "127.0.0.1", "ipv4", "127.0.0.1 [::1]", "[::]")) {
@@ -161,9 +171,9 @@ final class Ipv4ListenerTest {
         }
     }
 
-    private void assertAcceptsOnly(String protocol, String hosts) throws IOException {
+    private void assertAcceptsOnly(String protocol, String hosts) throws Exception {
         assertAccepts(protocol, hosts.isEmpty() || hosts.contains("["));
-        assertThat(accepts(protocol, OTHER_IPV4)).as(hosts).isEqualTo(!hosts.contains("127.0.0.1"));
+        assertAccepts(protocol, OTHER_IPV4, !hosts.contains("127.0.0.1"));
     }
 
     @ParameterizedTest
@@ -225,7 +235,7 @@ final class Ipv4ListenerTest {
     }
 
     @Test
-    void aTcpListenerHasIpv6OnlyWithAnIpv6Address() throws IOException {
+    void aTcpListenerHasIpv6OnlyWithAnIpv6Address() throws Exception {
         assumeTrue(NetworkInterface.getByInetAddress(IPV6) != null);
         try (var proxy = new Proxy(1, IoTransport.EPOLL, _ -> {})) {
             proxy.swap(snapshot("tcp", ""));
@@ -277,7 +287,7 @@ final class Ipv4ListenerTest {
         "udp, 127.0.0.1, ''"
     })
     void aHandoverTakesOnlySocketsOfTheRightAddressAndIpVersions(
-            String protocol, String before, String after, @TempDir Path directory) throws IOException {
+            String protocol, String before, String after, @TempDir Path directory) throws Exception {
         assumeTrue(NetworkInterface.getByInetAddress(IPV6) != null);
         Path path = directory.resolve("handover");
         try (var old = new Proxy(2, IoTransport.EPOLL, _ -> {});

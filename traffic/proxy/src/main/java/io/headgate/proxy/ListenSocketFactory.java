@@ -106,22 +106,26 @@ final class ListenSocketFactory {
             return;
         }
         try {
-            if (own.isEmpty() || !wanted.isAnyLocalAddress()) {
-                BindRetry.patiently(() -> probe(listener)).close();
-                return;
-            }
-            // A probe would collide with Headgate's own sockets.
-            for (InetAddress used :
-                    KernelSocketTable.addresses(kind(listener), listener.bind().getPort())) {
-                if (Listener.covers(wanted, used) && !isCovered(used, own)) {
-                    throw new BindException("Address already in use on "
-                            + AddressText.of(
-                                    new InetSocketAddress(used, listener.bind().getPort())));
-                }
-            }
+            // A probe of a wildcard would collide with Headgate's own sockets.
+            boolean canProbe = own.isEmpty() || !wanted.isAnyLocalAddress();
+            // A socket that the previous reload closed may still exist: NIO releases it at its next selection.
+            BindRetry.patiently(() -> canProbe ? probe(listener) : searchKernelTable(listener, own))
+                    .close();
         } catch (IOException e) {
             throw cannotBind(listener, listener.bind(), e);
         }
+    }
+
+    /** Like {@link #probe}, but opens nothing, and ignores the sockets on the addresses in {@code own}. */
+    private static Closeable searchKernelTable(Listener listener, List<InetAddress> own) throws IOException {
+        int port = listener.bind().getPort();
+        for (InetAddress used : KernelSocketTable.addresses(kind(listener), port)) {
+            if (Listener.covers(listener.socketAddress(), used) && !isCovered(used, own)) {
+                throw new BindException(
+                        "Address already in use on " + AddressText.of(new InetSocketAddress(used, port)));
+            }
+        }
+        return () -> {};
     }
 
     private static boolean isCovered(InetAddress address, List<InetAddress> socketAddresses) {
