@@ -116,7 +116,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             components.add(new RateLimitComponent(context, quotas.admin()));
             var delivery = components.add(new DeliveryComponent(context));
             components.add(new StatsComponent(proxy));
-            components.add(new CanaryComponent(context));
+            components.add(new CanaryComponent(context, dns::followPromotions));
             kernel = components.add(new KernelListeners(context.file(), proxy.health(), events));
             tables = components.add(new NodeTables(context, this::admin, delivery::tables));
             var sqlProblems = new SqlProblems(

@@ -41,6 +41,7 @@ final class BackendCanaryTest {
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final int port = FreePorts.next();
+    private final int dnsPort = FreePorts.next();
 
     @AfterEach
     void stop() {
@@ -52,7 +53,17 @@ final class BackendCanaryTest {
     private String configuration() {
         return """
             listeners: { web: { bind: "127.0.0.1:%d" } }
+            sites: { east: { addresses: ["192.0.2.1"] } }
+            dns:
+              bind: ["127.0.0.1:%d"]
+              fall: 0s
+              zones: { example.com: { name-servers: [ns1], records: { ns1: { A: ["192.0.2.53"] } } } }
             hosts:
+              shop.example.com:
+                dns: {}
+                routes:
+                  - split: { old: 100, good: 0 }
+                    canary: { pool: good, steps: [25%%, 50%%], bake: 5s, ignore: [latency] }
               "*":
                 routes:
                   - match: { path: /good }
@@ -64,10 +75,10 @@ final class BackendCanaryTest {
                     error-pages: [{ status: 500, internal-redirect: /sorry }]
                   - { match: { path: /sorry }, respond: { body: sorry } }
             pools:
-              old: { health: { tcp: true, interval: 200ms }, endpoints: ["127.0.0.1:%d"] }
-              good: { endpoints: ["127.0.0.1:%d"] }
-              bad: { endpoints: ["127.0.0.1:%d"] }
-            """.formatted(port, old.port(), good.port(), bad.port());
+              old: { health: { tcp: true, interval: 200ms }, endpoints: { east: ["127.0.0.1:%d"] } }
+              good: { endpoints: { east: ["127.0.0.1:%d"] } }
+              bad: { endpoints: { east: ["127.0.0.1:%d"] } }
+            """.formatted(port, dnsPort, old.port(), good.port(), bad.port());
     }
 
     /** Returns the clients that a route does not send to the old pool. */
@@ -144,6 +155,10 @@ final class BackendCanaryTest {
         Await.until(
                 "the failed checks",
                 () -> node.proxy.poolViews().get("old").endpoints().stream().noneMatch(EndpointView::available));
+        assertThat(node.proxy.health().awaitDelivered(Await.LIMIT)).isTrue();
+        String siteUp = "headgate_dns_site_up{host=\"shop.example.com\",site=\"east\"} ";
+        assertThat(node.ask("/metrics").body()).contains(siteUp + 1);
+
         node.apply(
                 configuration().replace("good: { endpoints", "good: { policy: random, endpoints"),
                 RunningNode.ANY_PORT);
@@ -152,6 +167,7 @@ final class BackendCanaryTest {
             return node.ask("/metrics").body().contains("headgate_backend_canary_percent{canary=\"good\"} 25");
         });
 
+        assertThat(node.ask("/metrics").body()).contains(siteUp + 0);
         for (int i = 0; i < CLIENTS; i++) {
             assertThat(node.request("web", "/good").body()).isEqualTo("good");
         }
@@ -165,7 +181,8 @@ final class BackendCanaryTest {
         List<String> run = List.of(
                 "run", nodeFile.toString(), "--data", directory.resolve("data").toString());
         try (var store = RunningStore.in(directory.resolve("store"))) {
-            Files.writeString(nodeFile, "node: { name: a }\nstore: { endpoints: [\"" + store.endpoint + "\"] }\n");
+            Files.writeString(
+                    nodeFile, "node: { name: a, site: east }\nstore: { endpoints: [\"" + store.endpoint + "\"] }\n");
             assertThat(headgate(store, "apply", file.toString()).exitCode()).isZero();
             try (var node = new NodeProcess(Files.createDirectory(directory.resolve("first")), Map.of(), run)) {
                 node.await("ready: ");

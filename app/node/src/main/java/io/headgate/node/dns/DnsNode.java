@@ -58,6 +58,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,6 +99,7 @@ public final class DnsNode implements NodeComponent {
     // Kept for a server that starts later. Any thread writes them; the control thread reads the latest.
     private volatile SiteAvailability nodes = SiteAvailability.UNKNOWN;
     private volatile Map<String, String> writers = Map.of();
+    private volatile Set<String> promoted = Set.of();
 
     /** The TXT values of DNS-01 challenges, kept for a server that starts later. Guarded by this object's lock. */
     private Map<DnsName, List<String>> challenges = Map.of();
@@ -131,11 +133,15 @@ public final class DnsNode implements NodeComponent {
                     }
                 };
 
-        /** Confined to {@link #control}, as are the next two. */
+        /** Confined to {@link #control}, as are the next three. */
         private final SiteHealthTracker watch = new SiteHealthTracker();
 
         private @Nullable ScheduledFuture<?> wakeUp;
         private boolean isConfigured;
+
+        /** Describes the active configuration with the state at the time of the call; null before the first. */
+        private @Nullable Supplier<Input> configuration;
+
         private final HealthFeed.Subscription hearing;
 
         Running() {
@@ -149,6 +155,11 @@ public final class DnsNode implements NodeComponent {
                 take(new Input.Verdict(
                         verdict.endpoint().pool(), verdict.endpoint().id(), verdict.to()));
             }
+        }
+
+        void configure(Configuration next, DnsConfig dns, List<Pool> pools, Consumer<SiteStates> publish) {
+            configuration = () -> configured(next, dns, pools);
+            step(configuration.get(), publish);
         }
 
         void step(Input input, Consumer<SiteStates> publish) {
@@ -270,7 +281,7 @@ public final class DnsNode implements NodeComponent {
             DnsConfig dns = next.dns();
             if (serving != null && dns != null) {
                 ask(serving, () -> {
-                    serving.step(configured(next, dns, snapshot.pools()), serving.server::publish);
+                    serving.configure(next, dns, snapshot.pools(), serving.server::publish);
                     return true;
                 });
             }
@@ -318,7 +329,7 @@ public final class DnsNode implements NodeComponent {
                     // The first response already has to respect these.
                     serving.step(new Input.Nodes(nodes), _ -> {});
                     serving.step(new Input.Writers(writers), _ -> {});
-                    serving.step(configured(configuration, dns, pools), prepared::commit);
+                    serving.configure(configuration, dns, pools, prepared::commit);
                     serving.isConfigured = true;
                     return true;
                 });
@@ -344,7 +355,7 @@ public final class DnsNode implements NodeComponent {
                 dns.rise(),
                 dns.fall(),
                 drains(configuration.sites(), System.nanoTime(), Instant.now()),
-                SiteHealthTracker.Host.of(configuration),
+                SiteHealthTracker.Host.of(configuration, promoted),
                 pools.stream().map(pool -> watched(pool, health)).toList());
     }
 
@@ -395,6 +406,19 @@ public final class DnsNode implements NodeComponent {
             serving.take(new Input.Writers(sites));
             return true;
         });
+    }
+
+    /** Sets the pools of the backend canaries that get all clients, and waits until their health counts. */
+    public void followPromotions(Set<String> pools) {
+        if (!pools.equals(promoted)) {
+            promoted = pools;
+            boolean _ = askIfRunning(false, serving -> {
+                if (serving.configuration != null) {
+                    serving.take(serving.configuration.get());
+                }
+                return true;
+            });
+        }
     }
 
     /** Returns the times at which names were last queried; null without DNS. */

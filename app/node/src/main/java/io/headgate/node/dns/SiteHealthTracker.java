@@ -2,9 +2,11 @@ package io.headgate.node.dns;
 
 import io.headgate.balance.EndpointHealth;
 import io.headgate.configuration.datastore.DataStoreConfig;
+import io.headgate.configuration.model.ActionConfig;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.ObjectKind;
+import io.headgate.configuration.model.RouteConfig;
 import io.headgate.configuration.model.SiteDrain;
 import io.headgate.configuration.ties.WriterTies;
 import io.headgate.dns.steering.SiteConstraints;
@@ -91,6 +93,11 @@ public final class SiteHealthTracker {
 
         /** Returns a configuration's hosts. A pool that any site forwards to the writer does not count for a site. */
         public static List<Host> of(Configuration configuration) {
+            return of(configuration, Set.of());
+        }
+
+        /** @param promoted the backend canaries that get all clients, and thus count instead of their old pools */
+        static List<Host> of(Configuration configuration, Set<String> promoted) {
             Map<String, DataStoreConfig> dataStores = new HashMap<>();
             configuration.all(ObjectKind.DATA_STORES).forEach(store -> dataStores.put(store.name(), store));
             WriterTies ties = dataStores.isEmpty() ? null : new WriterTies(configuration);
@@ -100,14 +107,27 @@ public final class SiteHealthTracker {
                     DataStoreConfig store = ties == null
                             ? null
                             : ties.dnsDataStore(host).map(dataStores::get).orElse(null);
+                    Set<String> pools = ties == null || store != null ? host.reachablePools() : ties.untiedPools(host);
                     hosts.add(new Host(
                             name.name(),
                             name.policy().sites(),
-                            ties == null || store != null ? host.reachablePools() : ties.untiedPools(host),
+                            promoted.isEmpty() ? pools : afterPromotions(host, pools, promoted),
                             store));
                 }
             }
             return hosts;
+        }
+
+        private static Set<String> afterPromotions(HostConfig host, Set<String> pools, Set<String> promoted) {
+            Set<String> serving = new LinkedHashSet<>(host.pools());
+            serving.retainAll(pools);
+            for (RouteConfig route : host.routes()) {
+                String canary = route.action() instanceof ActionConfig.Split split ? split.canary() : null;
+                route.reachablePools().stream()
+                        .filter(pools::contains)
+                        .forEach(pool -> serving.add(canary != null && promoted.contains(canary) ? canary : pool));
+            }
+            return serving;
         }
 
         /** Returns the writer's site for each host that follows one, given the sites of {@link Input.Writers}. */

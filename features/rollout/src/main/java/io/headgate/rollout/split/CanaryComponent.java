@@ -15,6 +15,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -33,13 +35,14 @@ public final class CanaryComponent implements NodeComponent {
     /** Whether the previous process still runs the controller. */
     private boolean isStandby;
 
-    public CanaryComponent(NodeContext context) {
+    /** @param promotions receives the pools of the promoted canaries when the shares change */
+    public CanaryComponent(NodeContext context, Consumer<Set<String>> promotions) {
         this.context = context;
         shared = context.shared();
         isStandby = context.isSuccessor();
         Path file = context.data().resolve("canaries-" + context.stateName() + ".json");
-        participant =
-                new CanaryParticipant(context.proxy(), context.events(), new CanaryStateFile(file, shared != null));
+        participant = new CanaryParticipant(
+                context.proxy(), promotions, context.events(), new CanaryStateFile(file, shared != null));
         participant.restore(/* areCurrent= */ shared == null || isStandby);
     }
 

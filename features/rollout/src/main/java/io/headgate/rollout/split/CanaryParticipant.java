@@ -11,10 +11,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +30,7 @@ final class CanaryParticipant {
     private static final long MIN_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(900);
 
     private final Proxy proxy;
+    private final Consumer<Set<String>> promotions;
     private final EventLog events;
     private final CanaryStateFile file;
     private final CanaryFollower follower =
@@ -45,8 +49,9 @@ final class CanaryParticipant {
     /** Written under the lock, read by any thread. */
     private volatile List<CanaryRow> rows = List.of();
 
-    CanaryParticipant(Proxy proxy, EventLog events, CanaryStateFile file) {
+    CanaryParticipant(Proxy proxy, Consumer<Set<String>> promotions, EventLog events, CanaryStateFile file) {
         this.proxy = proxy;
+        this.promotions = promotions;
         this.events = events;
         this.file = file;
     }
@@ -136,6 +141,10 @@ final class CanaryParticipant {
                         follower.applied(canary).map(BackendCanary::percent).orElse(0)));
         if (!next.equals(percents)) {
             proxy.steerCanaries(next);
+            promotions.accept(next.entrySet().stream()
+                    .filter(share -> share.getValue() == 100)
+                    .map(Map.Entry::getKey)
+                    .collect(Collectors.toUnmodifiableSet()));
             percents = next;
         }
         rows = declared.stream()

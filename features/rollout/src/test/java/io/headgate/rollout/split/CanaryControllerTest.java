@@ -75,7 +75,7 @@ final class CanaryControllerTest {
         Node(String name) {
             this.name = name;
             participant = new CanaryParticipant(
-                    proxy, events, new CanaryStateFile(data.resolve(name), /* isInFleet= */ true));
+                    proxy, _ -> {}, events, new CanaryStateFile(data.resolve(name), /* isInFleet= */ true));
             controller = new CanaryController(name, participant, slot, () -> {});
             participant.restore(/* areCurrent= */ false);
             serve(newest);
