@@ -202,8 +202,8 @@ final class ClusterAdminCommands {
             client.check("--ttl", ttl, ClusterAuthority.TOKEN_TTLS);
             var create = new EnrolmentCall.CreateToken(role, ttl.toSeconds(), uses);
             // The list in the credentials can be a minute old, and name only members that have been replaced.
-            String member =
-                    EnrolmentClient.firstRunning(send(new EnrolmentCall.Renew()).members());
+            List<String> members = send(new EnrolmentCall.Renew()).members();
+            String member = EnrolmentClient.of(credentials()).firstEnrolling(members);
             JoinToken token = send(create);
             client.print(
                     ClusterCommand.joinCommand(member, token) + "\n",

@@ -176,15 +176,18 @@ public final class EnrolmentClient {
         }
     }
 
-    /** Returns the first member that accepts connections, or else the first. */
-    public static String firstRunning(List<String> members) {
-        return members.stream()
-                .filter(member -> {
-                    InetSocketAddress address = AddressText.parse(member);
-                    return probe(AddressText.of(address.getAddress()), address.getPort()) == null;
-                })
-                .findFirst()
-                .orElseGet(members::getFirst);
+    /** Returns the first member that can enrol a machine, or else the first. An adopted one must have restarted. */
+    public String firstEnrolling(List<String> members) {
+        return members.stream().filter(this::greets).findFirst().orElseGet(members::getFirst);
+    }
+
+    private boolean greets(String member) {
+        try {
+            var _ = call(List.of(member), new EnrolmentCall.Hello());
+            return true;
+        } catch (IOException | EnrolmentRejected _) {
+            return false;
+        }
     }
 
     /** Returns why a port accepts no connection, or null if it does. */
