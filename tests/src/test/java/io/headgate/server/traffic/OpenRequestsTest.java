@@ -1,5 +1,6 @@
 package io.headgate.server.traffic;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.proxy.stats.CanaryRouteStats;
@@ -7,10 +8,13 @@ import io.headgate.proxy.stats.RouteStats;
 import io.headgate.server.testing.RunningNode;
 import io.headgate.testkit.Await;
 import io.headgate.testkit.StubBackend;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -92,6 +96,22 @@ final class OpenRequestsTest {
         assertThat(open(route())).isZero();
         assertThat(route().responses(5)).isEqualTo(2);
         assertThat(route().earlierErrors()).isOne();
+    }
+
+    @Test
+    void eachStreamOfAnHttp2ConnectionIsAnOpenRequest() throws Exception {
+        apply("pool: old");
+        InetSocketAddress address = node.proxy.localAddress("web");
+        try (var client = new Socket(address.getAddress(), address.getPort())) {
+            client.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII));
+            // Empty SETTINGS, then HEADERS with GET http://a/ on the streams 1 and 3.
+            String frames = "000000040000000000" + "000006010500000001828684010161" + "000006010500000003828684010161";
+            client.getOutputStream().write(HexFormat.of().parseHex(frames));
+            arrivals.acquire(2);
+
+            assertThat(open(route())).isEqualTo(2);
+        }
+        Await.until("the end of both", () -> open(route()) == 0);
     }
 
     @Test

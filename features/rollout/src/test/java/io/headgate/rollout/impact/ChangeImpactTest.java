@@ -108,6 +108,16 @@ final class ChangeImpactTest {
     }
 
     @Test
+    void theWildcardOfATcpListenerHasNoIpv6() {
+        String stable = """
+            listeners: { db: { bind: "[::]:5432", protocol: tcp, pool: db } }
+            pools: { db: { endpoints: ["127.0.0.1:1"] } }
+            """;
+        assertThat(removed(stable, stable.replace("[::]", ""))).containsExactly("listeners/db");
+        assertThat(removed(stable.replace("[::]", ""), stable)).isEmpty();
+    }
+
+    @Test
     void aNameLeavesDnsWithItsRecordsOrItsAddresses() {
         String stable = zone("www: { A: 192.0.2.9, TXT: x }, x.old: { TXT: x }, moved: { A: 192.0.2.9 }");
         assertThat(removed(stable, zone("www: { TXT: x }, moved: { CNAME: www }")))
