@@ -35,6 +35,7 @@ final class TrafficPages {
         return new Tabs("Traffic views")
                 .add("Routing", Href.to("traffic"), page.equals("traffic"))
                 .add("Recent errors", Href.to("errors"), page.equals("errors"))
+                .add("Live requests", Href.to("tail"), page.equals("tail"))
                 .add("Explain", Href.to("explain"), page.equals("explain"));
     }
 
@@ -169,19 +170,7 @@ final class TrafficPages {
                                 row -> Cell.of(EndpointSummary.ofNode(row).attempts()))
                         .number("Failed", row -> Cell.of(row.count("failures") + row.count("connect_failures")))
                         .number("Latency", row -> TrafficTables.latency(row.decimal("latency_millis"))))
-                .add(tables.errors(fleet.errors().of(pool, id))
+                .add(ErrorsPage.table(request, fleet.errors().of(pool, id))
                         .ifEmpty("No recent request has failed at this endpoint."));
-    }
-
-    static PageView errors(PageRequest request) throws InterruptedException {
-        FleetSnapshot fleet = request.fleet();
-        List<DataRow> errors = request.search(
-                fleet.errors().all(),
-                row -> row.searchText("node", "client", "host", "route", "pool", "endpoint", "status", "reason"));
-        return new PageView("Traffic")
-                .subtitle("The latest requests that failed, or were rejected or cancelled.")
-                .add(tabs(request))
-                .add(InputForm.search(request.self(), "Search by status, reason, route, endpoint or client"))
-                .add(new TrafficTables(request, fleet).errors(errors).ifEmpty("No recent error matches."));
     }
 }

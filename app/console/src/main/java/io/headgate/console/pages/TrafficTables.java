@@ -1,23 +1,20 @@
 package io.headgate.console.pages;
 
 import io.headgate.configuration.yaml.ProblemCollector;
-import io.headgate.console.data.DataRow;
 import io.headgate.console.data.EndpointSummary;
 import io.headgate.console.data.FleetSnapshot;
 import io.headgate.console.data.HostSummary;
 import io.headgate.console.data.Href;
 import io.headgate.console.data.PoolSummary;
-import io.headgate.console.data.RecentErrors;
 import io.headgate.console.data.RouteSummary;
 import io.headgate.console.data.RowGroup;
-import io.headgate.console.data.StatusLevel;
 import io.headgate.console.view.Button;
 import io.headgate.console.view.Cell;
 import io.headgate.console.view.DataTable;
 import io.headgate.console.view.Formats;
 import java.util.List;
 
-/** The tables of listeners, hosts, routes, pools, endpoints and errors, which several pages show. */
+/** The tables of listeners, hosts, routes, pools and endpoints, which several pages show. */
 record TrafficTables(PageRequest request, FleetSnapshot fleet) {
     private static final int MAX_POOL_LINKS = 5;
 
@@ -136,33 +133,6 @@ record TrafficTables(PageRequest request, FleetSnapshot fleet) {
         }
         ConsoleAction action = endpoint.isDrained() ? ConsoleAction.RESTORE_ENDPOINT : ConsoleAction.DRAIN_ENDPOINT;
         return action.button(request, endpoint.id(), endpoint.pool());
-    }
-
-    DataTable<DataRow> errors(List<DataRow> errors) {
-        return new DataTable<>("Recent errors", errors)
-                .paged(request.self(), "errors")
-                .keyedBy(row -> row.text("node") + row.text("time"))
-                .column("Time", row -> request.time(row.time("time")).withNote(row.text("node")))
-                .column("Status", TrafficTables::status)
-                .column("Route", row -> Cell.of(row.text("route")).withNote(row.text("host")))
-                .column("Endpoint", TrafficTables::endpointOf)
-                .column("Client", row -> Cell.code(row.text("client")))
-                .number("Duration", row -> latency(row.decimal("duration_millis")));
-    }
-
-    private static Cell status(DataRow error) {
-        long status = error.count("status");
-        String reason = error.text("reason");
-        return Cell.badge(
-                        status >= 500 ? StatusLevel.BAD : StatusLevel.WARNING,
-                        status == 0 ? "none" : Long.toString(status))
-                .withNote(reason.startsWith("status-") ? "from the endpoint" : reason);
-    }
-
-    private static Cell endpointOf(DataRow error) {
-        String id = RecentErrors.endpoint(error);
-        Cell cell = id.isEmpty() ? Cell.UNKNOWN : Cell.code(id).linkedTo(Href.toEndpoint(error.text("pool"), id));
-        return cell.withNote(error.has("pool") ? "pool " + error.text("pool") : "");
     }
 
     private static Cell link(String page, String name) {
