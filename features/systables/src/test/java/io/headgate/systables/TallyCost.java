@@ -16,7 +16,17 @@ final class TallyCost {
             long begunNanos = System.nanoTime();
             for (int i = 0; i < REQUESTS; i++) {
                 byte[] client = ByteBuffer.allocate(4).putInt(i % clients).array();
-                watch.ended(new CompletedExchange("web", client, null, null, null, 429, "limited", 1_000));
+                watch.ended(new CompletedExchange(
+                        "web",
+                        client,
+                        null,
+                        null,
+                        null,
+                        429,
+                        "limited",
+                        1_000,
+                        CompletedExchange.Request.UNKNOWN,
+                        /* detail= */ null));
             }
             System.out.println(clients + " clients: " + (System.nanoTime() - begunNanos) / REQUESTS + " ns");
         }

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MatchedPath {
     /** The condition of a route that matches every path, or that was reached without matching. */
-    public static final MatchedPath ROOT = new MatchedPath(Extent.SEGMENTS, 0, /* regex= */ null);
+    public static final MatchedPath ROOT = new MatchedPath(Extent.SEGMENTS, 0, /* condition= */ null);
 
-    private static final MatchedPath EXACT = new MatchedPath(Extent.WHOLE, 0, /* regex= */ null);
+    private static final MatchedPath EXACT = new MatchedPath(Extent.WHOLE, 0, /* condition= */ null);
 
     /** The part of a path that a condition covers. */
     private enum Extent {
@@ -32,23 +32,34 @@ public final class MatchedPath {
 
     private final Extent extent;
     private final int length;
-    private final @Nullable String regex;
+    private final @Nullable PathMatch condition;
 
     /** Compiled on first use, because most routes never extract a group. Threads that race compile equal patterns. */
     private volatile @Nullable Pattern pattern;
 
-    private MatchedPath(Extent extent, int length, @Nullable String regex) {
+    private MatchedPath(Extent extent, int length, @Nullable PathMatch condition) {
         this.extent = extent;
         this.length = length;
-        this.regex = regex;
+        this.condition = condition;
     }
 
     public static MatchedPath of(PathMatch condition) {
         return switch (condition) {
-            case PathMatch.Prefix(var prefix) -> ofPrefix(prefix.equals("/") ? 0 : prefix.length());
-            case PathMatch.StartsWith(var start) -> new MatchedPath(Extent.STRING, start.length(), /* regex= */ null);
-            case PathMatch.Exact _ -> EXACT;
-            case PathMatch.Regex(var regex) -> new MatchedPath(Extent.WHOLE, 0, regex);
+            case PathMatch.Prefix(var prefix) ->
+                prefix.equals("/") ? ROOT : new MatchedPath(Extent.SEGMENTS, prefix.length(), condition);
+            case PathMatch.StartsWith(var start) -> new MatchedPath(Extent.STRING, start.length(), condition);
+            case PathMatch.Exact _, PathMatch.Regex _ -> new MatchedPath(Extent.WHOLE, 0, condition);
+        };
+    }
+
+    /** Returns the condition as a pattern: {@code /api/*} for a prefix, or else the path or the regular expression. */
+    public String template() {
+        return switch (condition) {
+            case null -> "/*";
+            case PathMatch.Prefix(var prefix) -> prefix + "/*";
+            case PathMatch.StartsWith(var start) -> start + "*";
+            case PathMatch.Exact(var path) -> path;
+            case PathMatch.Regex(var regex) -> regex;
         };
     }
 
@@ -57,7 +68,7 @@ public final class MatchedPath {
         if (length <= 0) {
             return length == 0 ? ROOT : EXACT;
         }
-        return new MatchedPath(Extent.SEGMENTS, length, /* regex= */ null);
+        return new MatchedPath(Extent.SEGMENTS, length, /* condition= */ null);
     }
 
     /** Returns whether the condition is a {@link PathMatch.StartsWith}, whose rest need not begin with a slash. */
@@ -92,7 +103,7 @@ public final class MatchedPath {
     /** Returns the groups of a matching path, or null if finding them exceeds the limit of {@link BoundedRegex}. */
     public @Nullable Captures captures(RequestPath path) {
         Reading reading = Reading.matched(path);
-        if (regex == null) {
+        if (!(condition instanceof PathMatch.Regex(var regex))) {
             return new Captures(/* matcher= */ null, reading);
         }
         Pattern compiled = pattern;

@@ -28,6 +28,8 @@ import io.headgate.proxy.stats.RoundTripObserver;
 import io.headgate.proxy.stats.RouteStats;
 import io.headgate.proxy.stats.TlsRejection;
 import io.headgate.proxy.tls.ManagedCertificates;
+import io.headgate.proxy.trace.RequestWatcher;
+import io.headgate.proxy.trace.TracePlan;
 import io.headgate.proxy.upstream.SharedPools;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.channel.EventLoop;
@@ -81,6 +83,10 @@ public final class Proxy implements AutoCloseable {
     private final HealthProber prober;
     private final EventThrottle<HealthPeers.Endpoint> tlsFailures = new EventThrottle<>();
     private final EventThrottle<HealthPeers.Endpoint> connectFailures = new EventThrottle<>();
+
+    /** Written by {@link #traceBy}; read by any thread. */
+    private volatile @Nullable TracePlan tracePlan;
+
     private final EventThrottle<ProxyEvent.DatagramsDropped> drops = new EventThrottle<>();
     // Scanners send no certificate, and must not crowd out the clients that do.
     private final EventThrottle<ProxyEvent.ClientRejected> anonymousClients = new EventThrottle<>(10);
@@ -455,6 +461,22 @@ public final class Proxy implements AutoCloseable {
     /** Switches to {@code plan} together with the snapshot of that revision, unless {@link #logBy} comes first. */
     public synchronized void logFrom(long revision, @Nullable AccessLogPlan plan) {
         onEachWorker(worker -> worker.logFrom(revision, plan));
+    }
+
+    /** Traces the requests that arrive from now on by {@code plan}; null disables tracing. */
+    public synchronized void traceBy(@Nullable TracePlan plan) {
+        tracePlan = plan;
+        onEachWorker(worker -> worker.traceBy(plan));
+    }
+
+    /** Returns the plan of {@link #traceBy}. Never blocks; any thread may call this. */
+    public @Nullable TracePlan tracePlan() {
+        return tracePlan;
+    }
+
+    /** Offers the requests that arrive from now on to {@code watcher}; null removes it. Not for an event loop. */
+    public synchronized void watchRequests(@Nullable RequestWatcher watcher) {
+        onEachWorker(worker -> worker.watchRequests(watcher));
     }
 
     /** Sets the observer of completed requests. */

@@ -28,6 +28,7 @@
  *   <li>{@code l4}: TCP and UDP relays.
  *   <li>{@code worker}: the state of one event loop.
  *   <li>{@code health}: active health checks and the distribution of their results.
+ *   <li>{@code trace}: the records of single requests, for traces and the request tail.
  *   <li>{@code accesslog}: the access log.
  *   <li>{@code route}: the compiled listeners, virtual hosts and routes.
  *   <li>{@code spool}: the storage of buffered bodies.

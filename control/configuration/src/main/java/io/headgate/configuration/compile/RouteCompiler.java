@@ -147,7 +147,8 @@ final class RouteCompiler {
                 forwarding == null
                         ? RouteTimeouts.DEFAULT_TUNNEL
                         : forwarding.timeouts().tunnel(),
-                route.follows());
+                route.follows(),
+                /* tracing= */ null);
         var compiled = new Route(
                 host.id(),
                 route.name(),

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param reason the reason why Headgate responded itself or aborted the exchange, as listed in
  *     docs/reference/http-statuses.md; null if an endpoint responded
  * @param durationNanos the time from the request head to completion; 0 if the head could not be parsed
+ * @param request {@link Request#UNKNOWN} if the head could not be parsed
+ * @param detail the cause of a rejection or failure in words, or null
  */
 @SuppressWarnings("ArrayRecordComponent") // an address, never changed
 public record CompletedExchange(
@@ -25,11 +27,29 @@ public record CompletedExchange(
         @Nullable String endpoint,
         int status,
         @Nullable String reason,
-        long durationNanos) {
+        long durationNanos,
+        Request request,
+        @Nullable String detail) {
+    /**
+     * The parts of a request that identify it for an operator.
+     *
+     * @param method {@code OTHER} for an unusual one
+     * @param authority the requested host if no route matched; otherwise empty
+     * @param path its beginning, with a {@link CredentialMask}
+     * @param user the authenticated user's name, or null
+     */
+    public record Request(
+            String method,
+            String authority,
+            String path,
+            @Nullable String user) {
+        public static final Request UNKNOWN = new Request("", "", "", /* user= */ null);
+    }
+
     /** Returns a copy that can be kept after a reload, because it does not refer to the configuration. */
     public CompletedExchange withoutRoute() {
         return new CompletedExchange(
-                listener, client, /* route= */ null, pool, endpoint, status, reason, durationNanos);
+                listener, client, /* route= */ null, pool, endpoint, status, reason, durationNanos, request, detail);
     }
 
     /** Returns whether the request was rejected or failed. */

@@ -9,6 +9,7 @@ import io.headgate.proxy.filter.AuthenticatedUser;
 import io.headgate.proxy.filter.ClientIdentity;
 import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.RequestOrigin;
+import io.headgate.proxy.message.TraceContext;
 import io.headgate.proxy.route.Route;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,8 @@ final class JsonLogLine {
     private static final byte[] REFERER = ascii("\",\"referer\":\"");
     private static final byte[] REQUEST_ID = ascii("\",\"request_id\":\"");
     private static final byte[] TRACEPARENT = ascii("\",\"traceparent\":\"");
+    private static final byte[] TRACE_ID = ascii("\",\"trace_id\":\"");
+    private static final byte[] SPAN_ID = ascii("\",\"span_id\":\"");
     private static final byte[] CLIENT_SUBJECT = ascii("\",\"client_subject\":\"");
     private static final byte[] CLIENT_SERIAL = ascii("\",\"client_serial\":\"");
     private static final byte[] USER = ascii("\",\"user\":\"");
@@ -125,6 +128,14 @@ final class JsonLogLine {
             out.put(REQUEST_ID);
             out.putHex(request.idHigh);
             out.putHex(request.idLow);
+        }
+        TraceContext trace = request.trace;
+        if (trace != null) {
+            out.put(TRACE_ID);
+            out.putHex(trace.traceIdHigh());
+            out.putHex(trace.traceIdLow());
+            out.put(SPAN_ID);
+            out.putHex(trace.spanId());
         }
         AuthenticatedUser user = request.user();
         if (user != null && !user.name().isEmpty()) {

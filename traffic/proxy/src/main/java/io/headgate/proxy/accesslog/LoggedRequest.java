@@ -15,6 +15,7 @@ import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.HeaderEdits.Field;
 import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.message.RequestHeaderLookup;
+import io.headgate.proxy.message.TraceContext;
 import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.route.Route;
 import io.headgate.proxy.template.LateValues;
@@ -62,6 +63,8 @@ public final class LoggedRequest implements LateValues {
             Variable.CLIENT,
             Variable.USER,
             Variable.REQUEST_ID,
+            Variable.TRACE_ID,
+            Variable.SPAN_ID,
             Variable.REQUEST_LINE,
             Variable.LISTENER,
             Variable.ROUTE,
@@ -104,6 +107,10 @@ public final class LoggedRequest implements LateValues {
     boolean hasId;
     long idHigh;
     long idLow;
+
+    /** That of the exchange, which is unchanged until the request has been logged; null if it is not traced. */
+    @Nullable
+    TraceContext trace;
 
     private @Nullable AuthenticatedUser user;
 
@@ -159,6 +166,7 @@ public final class LoggedRequest implements LateValues {
         responseHeaders = List.of();
         endpointHeaders = List.of();
         givenId = null;
+        trace = null;
         user = null;
         isHead = false;
         hasId = false;
@@ -264,6 +272,10 @@ public final class LoggedRequest implements LateValues {
             idHigh = high;
             idLow = low;
         }
+    }
+
+    public void traced(@Nullable TraceContext context) {
+        trace = context;
     }
 
     public void authenticated(@Nullable AuthenticatedUser authenticated) {
@@ -422,6 +434,8 @@ public final class LoggedRequest implements LateValues {
                         ? null
                         : new String(user.name().getBytes(UTF_8), ISO_8859_1);
             case REQUEST_ID -> id();
+            case TRACE_ID -> trace == null ? null : trace.traceIdText();
+            case SPAN_ID -> trace == null ? null : trace.spanIdText();
             case LISTENER -> listener().name();
             case ROUTE -> route == null ? null : route.name();
             case POOL -> pool;

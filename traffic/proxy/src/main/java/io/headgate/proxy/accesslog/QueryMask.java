@@ -17,7 +17,7 @@ import java.util.Set;
  * credential is still one: a name may follow {@code ?} or {@code #}, and a value ends only at {@code &}.
  */
 final class QueryMask {
-    private static final String MASK = "***";
+    static final String MASK = "***";
 
     private final byte[][] names;
     private final ByteSink masked = new ByteSink(256);

@@ -8,6 +8,7 @@ import io.headgate.proxy.accesslog.LoggedRequest;
 import io.headgate.proxy.filter.AuthenticatedUser;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.LocalResponse;
+import io.headgate.proxy.message.TraceContext;
 import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.route.Route;
 import io.headgate.proxy.upstream.Pool;
@@ -33,6 +34,12 @@ final class AccessLogEntry {
     void requestId(DownstreamConnection client, RequestHead request, long high, long low) {
         if (logged != null && !(client.client().isPeerTrusted() && request.find(HeaderId.X_REQUEST_ID) >= 0)) {
             logged.generatedId(high, low);
+        }
+    }
+
+    void traced(@Nullable TraceContext context) {
+        if (logged != null) {
+            logged.traced(context);
         }
     }
 

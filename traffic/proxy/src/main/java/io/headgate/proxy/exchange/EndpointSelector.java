@@ -11,6 +11,7 @@ import io.headgate.balance.StickyCookies;
 import io.headgate.balance.TriedEndpoints;
 import io.headgate.balance.WriterTie;
 import io.headgate.http.RequestHead;
+import io.headgate.http.RequestMethod;
 import io.headgate.http.ResponseHead;
 import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.HeaderEdits;
@@ -18,6 +19,8 @@ import io.headgate.proxy.message.RequestHeaderLookup;
 import io.headgate.proxy.route.RouteAction;
 import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.stats.EndpointStats;
+import io.headgate.proxy.trace.TraceRecorder;
+import io.headgate.proxy.trace.TraceStep;
 import io.headgate.proxy.upstream.ClientBindings;
 import io.headgate.proxy.upstream.ConnectionPool;
 import io.headgate.proxy.upstream.Pool;
@@ -246,6 +249,13 @@ public final class EndpointSelector {
         last = chosen.endpoint();
         chosen.stats().inFlight++;
         return index;
+    }
+
+    /** Starts the step of the attempt that {@link #next} has begun, unless {@code recorder} is null. */
+    void record(@Nullable TraceRecorder recorder, TraceStep.Kind kind, RequestMethod method, long nowNanos) {
+        if (recorder != null) {
+            recorder.startCall(kind, requirePool().pool(), upstream().endpoint(), method, attempts() - 1, nowNanos);
+        }
     }
 
     /** Records the final response head of the current attempt. */

@@ -7,8 +7,6 @@ import io.headgate.http.RequestMethod;
 import io.headgate.http.ResponseHead;
 import io.headgate.http.Trailers;
 import io.headgate.proxy.accesslog.AccessLogWriter;
-import io.headgate.proxy.accesslog.CompletedExchange;
-import io.headgate.proxy.accesslog.ExchangeObserver;
 import io.headgate.proxy.filter.BodyTransformer;
 import io.headgate.proxy.filter.ExchangeListener;
 import io.headgate.proxy.filter.HttpFilter;
@@ -19,11 +17,12 @@ import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.message.RetryAfter;
+import io.headgate.proxy.message.TraceContext;
 import io.headgate.proxy.route.Route;
 import io.headgate.proxy.route.RouteAction;
 import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.stats.RouteStats;
-import io.headgate.proxy.upstream.Pool;
+import io.headgate.proxy.trace.TraceRecorder;
 import io.headgate.proxy.upstream.TieTable;
 import io.headgate.proxy.upstream.TiedTraffic;
 import io.headgate.proxy.upstream.WorkerPool;
@@ -54,6 +53,7 @@ public final class Exchange {
     private final ProxyWorker worker;
     private final Downstream downstream;
     private final RequestForwarder forwarder;
+    private final ExchangeRecord record;
 
     // The request.
     private long startNanos;
@@ -74,11 +74,12 @@ public final class Exchange {
 
     private int status;
     private BodyFraming responseFraming = BodyFraming.NONE;
-    /** The client's address; null without an observer. */
-    private byte @Nullable [] clientAddress;
-
     /** Null before the first request. */
     private @Nullable HttpWorkerListener workerListener;
+    // Null except while the router looks at a new request, to which it may reply.
+    private @Nullable RequestHead routing;
+    private @Nullable DownstreamConnection routingFrom;
+
     /** Null when nothing is logged. */
     private @Nullable AccessLogEntry logEntry;
 
@@ -86,6 +87,7 @@ public final class Exchange {
         this.worker = worker;
         this.downstream = downstream;
         forwarder = new RequestForwarder(worker, this, downstream);
+        record = new ExchangeRecord(worker);
     }
 
     /** Returns whether a request is in flight. */
@@ -175,9 +177,6 @@ public final class Exchange {
         stickySplit = null;
         this.workerListener = workerListener;
         forwarder.clear();
-        if (worker.exchangeObserver() != null) {
-            clientAddress = client.client().retainableAddress();
-        }
         AccessLogWriter log = worker.accessLog();
         if (log == null) {
             logEntry = null;
@@ -185,10 +184,35 @@ public final class Exchange {
             logEntry = logEntry == null ? new AccessLogEntry() : logEntry;
             logEntry.begin(log, workerListener.listener(), client, request, downstream.protocol(request));
         }
+        routing = request;
+        routingFrom = client;
         Route found = Router.findOrReply(worker, workerListener, request, client, this);
         if (found != null) {
+            routed(found, request, client);
             follow(found, workerListener, request, client);
         }
+    }
+
+    /** Begins the record of a request; {@code found} is null if the router replies. */
+    private void routed(@Nullable Route found, RequestHead request, DownstreamConnection client) {
+        routing = null;
+        routingFrom = null;
+        record.begin(workerListener().listener().name(), client, request, protocol(request), found, startNanos);
+        if (logEntry != null) {
+            logEntry.traced(record.context());
+        }
+    }
+
+    /** Returns the request's trace context, or null if it is not traced. */
+    @Nullable
+    TraceContext traceContext() {
+        return record.context();
+    }
+
+    /** Returns null unless the request is sampled or watched. */
+    @Nullable
+    TraceRecorder recorder() {
+        return record.recorder();
     }
 
     private void follow(
@@ -277,7 +301,7 @@ public final class Exchange {
     ByteSink writeHead(Route found, RequestHead request, DownstreamConnection client, long idHigh, long idLow) {
         logRequestId(request, client, idHigh, idLow);
         ByteSink out = worker.headSink();
-        RequestHeadWriter.write(out, request, client.path(), found, client.client(), idHigh, idLow);
+        RequestHeadWriter.write(out, request, client.path(), found, client.client(), idHigh, idLow, record.context());
         return out;
     }
 
@@ -285,12 +309,20 @@ public final class Exchange {
         if (logEntry != null) {
             logEntry.requestId(client, request, idHigh, idLow);
         }
+        TraceRecorder recorder = recorder();
+        if (recorder != null) {
+            recorder.generatedRequestId(idHigh, idLow);
+        }
     }
 
     /** Receives a part of the request body or of a tunnel's data, and takes ownership of it. */
     public void requestData(ByteBuf data) {
         if (logEntry != null) {
             logEntry.addRequestBytes(data.readableBytes());
+        }
+        TraceRecorder recorder = recorder();
+        if (recorder != null) {
+            recorder.addRequestBytes(data.readableBytes());
         }
         if (filtered == null || filtered.admitsBody(data)) {
             forwarder.requestData(data);
@@ -363,6 +395,7 @@ public final class Exchange {
         if (ofPool != null && status == 0) {
             ofPool.cancelled();
         }
+        record.aborted(abortReason, nowNanos);
         finish(abortReason, nowNanos);
     }
 
@@ -392,6 +425,10 @@ public final class Exchange {
 
     /** Sends a local response, after running the filters' response phase. */
     void reply(LocalResponse original) {
+        if (routing != null) {
+            routed(/* found= */ null, routing, Objects.requireNonNull(routingFrom));
+        }
+        record.replied(original);
         FilteredRequest request = filtered;
         if (request == null) {
             send(route == null ? workerListener().listener().withErrorPage(original) : original);
@@ -459,7 +496,9 @@ public final class Exchange {
         if (logEntry != null) {
             logEntry.responded(response, responseEdits);
         }
-        finish(response.reason(), System.nanoTime());
+        long nowNanos = System.nanoTime();
+        recordResponse(nowNanos);
+        finish(response.reason(), nowNanos);
         downstream.local(response);
     }
 
@@ -528,10 +567,18 @@ public final class Exchange {
         if (logEntry != null) {
             logEntry.responded(head, responseEdits);
         }
+        recordResponse(nowNanos);
         if (end) {
             finish(/* reason= */ null, nowNanos);
         }
         downstream.head(head, in, bodyFrom, bodyLength, end);
+    }
+
+    private void recordResponse(long nowNanos) {
+        TraceRecorder recorder = recorder();
+        if (recorder != null) {
+            recorder.responded(nowNanos);
+        }
     }
 
     void responseData(ByteBuf data) {
@@ -581,10 +628,17 @@ public final class Exchange {
         if (logEntry != null) {
             logEntry.addResponseBytes(bytes);
         }
+        TraceRecorder recorder = recorder();
+        if (recorder != null) {
+            recorder.addResponseBytes(bytes);
+        }
     }
 
     /** Ends the exchange and aborts the downstream: the response cannot be completed, or a tunnel has ended. */
     void abort(@Nullable String abortReason, long nowNanos) {
+        if (abortReason != null) {
+            record.aborted(abortReason, nowNanos);
+        }
         finish(abortReason, nowNanos);
         downstream.abort();
     }
@@ -694,10 +748,7 @@ public final class Exchange {
             }
             logEntry.end(log, status, reason, route, forwarder.selector(), nowNanos - startNanos, headLatencyNanos());
         }
-        ExchangeObserver observer = worker.exchangeObserver();
-        if (observer != null && (CompletedExchange.isRefusedOrFailed(status, reason) || worker.isSampleDue())) {
-            notifyObserver(observer, reason, nowNanos);
-        }
+        record.end(route, forwarder.selector(), status, reason, filtered == null ? null : filtered.user(), nowNanos);
         if (transformed != null) {
             transformed.close();
             transformed = null;
@@ -706,23 +757,6 @@ public final class Exchange {
         if (ended != null) {
             filtered = null;
             ended.endRoute(status, headLatencyNanos());
-        }
-    }
-
-    private void notifyObserver(ExchangeObserver observer, @Nullable String reason, long nowNanos) {
-        byte[] address = clientAddress;
-        HttpWorkerListener receivedAt = workerListener;
-        if (address != null && receivedAt != null) {
-            Pool.Endpoint last = forwarder.selector().last();
-            observer.ended(new CompletedExchange(
-                    receivedAt.listener().name(),
-                    address,
-                    route,
-                    poolName(),
-                    last == null ? null : last.label(),
-                    status,
-                    reason,
-                    nowNanos - startNanos));
         }
     }
 }

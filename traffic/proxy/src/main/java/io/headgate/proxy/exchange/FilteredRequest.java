@@ -17,6 +17,8 @@ import io.headgate.proxy.message.ConnectionAuth;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.route.Route;
+import io.headgate.proxy.trace.TraceRecorder;
+import io.headgate.proxy.trace.TraceStep;
 import io.headgate.proxy.upstream.Pool;
 import io.headgate.proxy.upstream.WorkerPool;
 import io.headgate.proxy.worker.DownstreamConnection;
@@ -77,7 +79,7 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
         this.workerListener = workerListener;
         this.client = client;
         this.startNanos = startNanos;
-        identity = new RequestIdentity(protocol);
+        identity = new RequestIdentity(protocol, exchange.traceContext());
     }
 
     /** Returns the listeners of the current route's filters, or null if there is none. */
@@ -185,6 +187,9 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
         ByteBuf received = forwarder.takeBody();
         forwarder.end();
         isBodyConsumed = true;
+        if (!forwarder.requestComplete()) {
+            forwarder.recordWait(TraceStep.Kind.BODY, "");
+        }
         collected = new CollectedBody(worker, exchange, decision, chain.head(), maxBodyBytes);
         try {
             collected.start(chain.head(), received, forwarder.requestComplete());
@@ -197,7 +202,8 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
         beginForwarding(chain, /* isHeld= */ true);
         suspended = chain.suspend(step -> resume(step, System.nanoTime()));
         Subrequest requested = chain.requestedSubrequest();
-        RunningSubrequest prepared = requested == null ? null : new RunningSubrequest(worker, requested, chain);
+        RunningSubrequest prepared =
+                requested == null ? null : new RunningSubrequest(worker, requested, chain, exchange.recorder());
         subrequest = prepared;
         long nowNanos = chain.nowNanos();
         forwarder.hold(
@@ -317,6 +323,11 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
         suspended = null;
         cancelSubrequest();
         forwarder.leaveQueue();
+        TraceRecorder recorder = exchange.recorder();
+        if (recorder != null) {
+            recorder.endCall(nowNanos);
+            recorder.endWait(nowNanos);
+        }
         apply(chain.resume(step, nowNanos), chain);
     }
 

@@ -15,6 +15,8 @@ import io.headgate.proxy.message.RequestHeaderLookup;
 import io.headgate.proxy.message.WebSocketHandshake;
 import io.headgate.proxy.route.Route;
 import io.headgate.proxy.stats.DisconnectReason;
+import io.headgate.proxy.trace.TraceRecorder;
+import io.headgate.proxy.trace.TraceStep;
 import io.headgate.proxy.upstream.AttemptFailure;
 import io.headgate.proxy.upstream.ConnectionPool;
 import io.headgate.proxy.upstream.Pool;
@@ -314,7 +316,7 @@ public final class RequestForwarder extends TimerWheel.Timer
                 && downstream.acceptsRawChunks()
                 && pool.pool().protocol() == Pool.Protocol.HTTP1;
         ClientCertHeaders.add(out, pool.pool(), client, request);
-        head.store(out);
+        head.store(out, exchange.traceContext());
         if (bufferedRequest != null) {
             // An earlier route has buffered the body.
             head.setBodyLength(bufferedRequest.length());
@@ -332,6 +334,9 @@ public final class RequestForwarder extends TimerWheel.Timer
     /** Queues the request. The wait counts only towards the timeout of the whole exchange. */
     void hold(FilterResult.Hold decision, long nowNanos) {
         state = State.HELD;
+        recordWait(
+                exchange.suspended() == null ? TraceStep.Kind.QUEUE : TraceStep.Kind.FILTER,
+                decision.queue().name());
         ticket = worker.held().hold(this, decision, nowNanos);
         if (ticket == null) {
             LocalResponse rejection = decision.rejection();
@@ -341,6 +346,14 @@ public final class RequestForwarder extends TimerWheel.Timer
             exchange.reply(queueFull());
         } else {
             arm();
+        }
+    }
+
+    /** Records that the request starts to wait, if it is sampled or watched. */
+    void recordWait(TraceStep.Kind kind, String name) {
+        TraceRecorder recorder = exchange.recorder();
+        if (recorder != null) {
+            recorder.startWait(kind, name, System.nanoTime());
         }
     }
 
@@ -435,6 +448,7 @@ public final class RequestForwarder extends TimerWheel.Timer
             return;
         }
         armPhase(nowNanos + selector.requirePool().pool().timeouts().connect().toNanos());
+        selector.record(exchange.recorder(), TraceStep.Kind.ATTEMPT, method, nowNanos);
         selector.upstream().acquire(this);
     }
 
@@ -490,6 +504,7 @@ public final class RequestForwarder extends TimerWheel.Timer
     @Override
     public void waiting(ConnectionPool upstream) {
         queuedAt = upstream;
+        recordWait(TraceStep.Kind.QUEUE, TraceRecorder.CONNECTION_QUEUE);
         pauseRequest();
     }
 
@@ -506,7 +521,12 @@ public final class RequestForwarder extends TimerWheel.Timer
         queuedAt = null;
         state = State.SENT;
         wasSent = true;
-        stream.sendHead(head.forAttempt(/* isFirst= */ selector.attempts() == 1, retryState.isLast()), !requestHasBody);
+        ByteBuf bytes = head.forAttempt(/* isFirst= */ selector.attempts() == 1, retryState.isLast());
+        TraceRecorder recorder = exchange.recorder();
+        if (recorder != null) {
+            head.setSpanId(bytes, recorder.callSent(System.nanoTime()));
+        }
+        stream.sendHead(bytes, !requestHasBody);
         if (bufferedRequest != null) {
             bufferedRequest.sendFromStart();
             return;
@@ -552,6 +572,11 @@ public final class RequestForwarder extends TimerWheel.Timer
         long nowNanos = System.nanoTime();
         String reason = selector.upstream().reasonFor(failure);
         boolean connectTimedOut = timedOut || selector.upstream().lastConnectTimedOut();
+        String detail = selector.upstream().describe(failure, timedOut);
+        TraceRecorder recorder = exchange.recorder();
+        if (recorder != null) {
+            recorder.failCall(reason, detail, nowNanos);
+        }
         selector.end(outcome(failure), headLatencyNanos, nowNanos);
         if (responding()) {
             abortResponse(reason, nowNanos);
@@ -562,7 +587,7 @@ public final class RequestForwarder extends TimerWheel.Timer
             retry(nowNanos);
         } else {
             int status = selector.requirePool().pool().errorStatuses().of(failure, connectTimedOut);
-            exchange.reply(LocalResponse.error(status, reason));
+            exchange.reply(LocalResponse.error(status, reason).withDetail(detail));
         }
     }
 
@@ -726,6 +751,7 @@ public final class RequestForwarder extends TimerWheel.Timer
 
     private void startBuffering(long nowNanos) {
         state = State.BUFFERING;
+        recordWait(TraceStep.Kind.BODY, "");
         var body = new BufferedRequest(worker, this, downstream, exchange.counters());
         bufferedRequest = body;
         boolean acceptsMore = pendingBody == null || pendingBody.isEmpty() || body.add(pendingBody.take());
@@ -828,6 +854,10 @@ public final class RequestForwarder extends TimerWheel.Timer
         headLatencyNanos = nowNanos - attemptStartNanos;
         endpointStatus = code;
         selector.responded(response);
+        TraceRecorder recorder = exchange.recorder();
+        if (recorder != null) {
+            recorder.callResponded(code, nowNanos);
+        }
         if (code == 429 || code == 503) {
             exchange.reportRetryAfter(response);
         }
@@ -886,6 +916,10 @@ public final class RequestForwarder extends TimerWheel.Timer
     /** Detaches from the upstream stream, and reports the attempt's outcome according to the response status. */
     private void completeAttempt(long nowNanos) {
         stream = null;
+        TraceRecorder recorder = exchange.recorder();
+        if (recorder != null) {
+            recorder.endCall(nowNanos);
+        }
         selector.end(
                 endpointStatus >= 500 ? EndpointOutcome.FAILURE : EndpointOutcome.SUCCESS, headLatencyNanos, nowNanos);
     }

@@ -11,6 +11,7 @@ import io.headgate.http.RequestPath;
 import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.RequestOrigin;
+import io.headgate.proxy.message.TraceContext;
 import io.headgate.proxy.route.Route;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ final class RequestHeadWriter {
     private static final byte[] FORWARDED_PORT = ascii("x-forwarded-port: ");
     private static final byte[] FORWARDED = ascii("forwarded: ");
     private static final byte[] REQUEST_ID = ascii("x-request-id: ");
+    private static final byte[] TRACEPARENT = ascii("traceparent: ");
     private static final byte[] CHUNKED = ascii("transfer-encoding: chunked\r\n");
     /** A sender of TE must list it in Connection (RFC 9110, section 10.1.4), so that the next hop drops it. */
     private static final byte[] TE_TRAILERS = ascii("connection: te\r\nte: trailers\r\n");
@@ -47,6 +49,7 @@ final class RequestHeadWriter {
      * @param path the normalised path that the route has matched
      * @param client the origin of the request
      * @param requestIdHigh with {@code requestIdLow} a random number of 128 bits
+     * @param trace replaces the client's trace context; null passes that unchanged
      */
     static void write(
             ByteSink out,
@@ -55,7 +58,8 @@ final class RequestHeadWriter {
             Route route,
             RequestOrigin client,
             long requestIdHigh,
-            long requestIdLow) {
+            long requestIdLow,
+            @Nullable TraceContext trace) {
         byte[] in = head.bytes();
         out.put(in, head.methodStart(), head.methodEnd());
         out.put(' ');
@@ -76,7 +80,7 @@ final class RequestHeadWriter {
             out.put(in, head.authorityStart(), head.authorityEnd());
             out.putCrlf();
         }
-        writeHeaders(out, head, route.requestEdits(), client, newHost != null);
+        writeHeaders(out, head, route.requestEdits(), client, newHost != null, trace);
         HeaderEdits edits = route.requestEdits();
         writeForwarding(out, head, edits, client, newHost != null);
         if (!(trusted && head.find(HeaderId.X_REQUEST_ID) >= 0) && keeps(edits, REQUEST_ID)) {
@@ -84,6 +88,9 @@ final class RequestHeadWriter {
             out.putHex(requestIdHigh);
             out.putHex(requestIdLow);
             out.putCrlf();
+        }
+        if (trace != null && keeps(edits, TRACEPARENT)) {
+            trace.putHeader(out);
         }
         if (head.framing() == BodyFraming.CHUNKED) {
             out.put(CHUNKED);
@@ -172,12 +179,18 @@ final class RequestHeadWriter {
     }
 
     private static void writeHeaders(
-            ByteSink out, RequestHead head, HeaderEdits edits, RequestOrigin client, boolean hostReplaced) {
+            ByteSink out,
+            RequestHead head,
+            HeaderEdits edits,
+            RequestOrigin client,
+            boolean hostReplaced,
+            @Nullable TraceContext trace) {
         byte[] in = head.bytes();
         int runStart = -1;
         int count = head.headerCount();
         for (int i = 0; i < count; i++) {
             boolean passes = passes(head, i, client, hostReplaced)
+                    && !(trace != null && trace.replaces(head.headerId(i)))
                     && !(edits.dropsAny() && edits.drops(in, head.nameStart(i), head.nameEnd(i)));
             boolean losesCookies = passes && edits.dropsCookies() && head.headerId(i) == HeaderId.COOKIE;
             boolean isCopied = passes && !losesCookies;

@@ -1,8 +1,11 @@
 package io.headgate.proxy.exchange;
 
 import io.headgate.proxy.message.ByteSink;
+import io.headgate.proxy.message.TraceContext;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -18,12 +21,19 @@ final class RetainedRequestHead {
 
     private int length;
 
+    /** Null unless the request is sampled, in which case each attempt names its own span in the head. */
+    private @Nullable TraceContext sampled;
+    /** The index of the span id in the head; -1 if it stays as it is. */
+    private int spanIdAt;
+
     RetainedRequestHead(ProxyWorker worker) {
         this.worker = worker;
     }
 
-    /** Stores a copy of the serialized head. */
-    void store(ByteSink written) {
+    /** Stores a copy of the serialized head, which was written with {@code trace}. */
+    void store(ByteSink written, @Nullable TraceContext trace) {
+        sampled = trace != null && trace.isSampled() ? trace : null;
+        spanIdAt = sampled == null ? -1 : sampled.indexOfSpanId(written.bytes(), written.length());
         length = written.length();
         bytes = worker.copyToDirect(written);
     }
@@ -35,6 +45,7 @@ final class RetainedRequestHead {
         release();
         byte[] head = RequestHeadWriter.withLength(old, bodyBytes);
         length = head.length;
+        spanIdAt = sampled == null ? -1 : sampled.indexOfSpanId(head, length);
         bytes = worker.allocator().directBuffer(length).writeBytes(head);
     }
 
@@ -59,6 +70,13 @@ final class RetainedRequestHead {
             return kept;
         }
         return kept.retain();
+    }
+
+    /** Makes a head from {@link #forAttempt} name the attempt's span, if the request is sampled. */
+    void setSpanId(ByteBuf head, long spanId) {
+        if (spanIdAt >= 0) {
+            head.setCharSequence(spanIdAt, HexFormat.of().toHexDigits(spanId), StandardCharsets.US_ASCII);
+        }
     }
 
     /** Releases the head, if it is still retained. */

@@ -143,7 +143,7 @@ final class Router {
                 ? new RoutingContext(
                         request,
                         client,
-                        new RequestIdentity(exchange.protocol(request)),
+                        new RequestIdentity(exchange.protocol(request), /* traceContext= */ null),
                         /* mark= */ "",
                         worker.random())
                 : client.client();

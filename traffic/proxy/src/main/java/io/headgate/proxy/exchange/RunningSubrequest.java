@@ -4,6 +4,9 @@ import io.headgate.http.RequestMethod;
 import io.headgate.http.ResponseHead;
 import io.headgate.proxy.filter.Subrequest;
 import io.headgate.proxy.message.ByteSink;
+import io.headgate.proxy.message.TraceContext;
+import io.headgate.proxy.trace.TraceRecorder;
+import io.headgate.proxy.trace.TraceStep;
 import io.headgate.proxy.upstream.AttemptFailure;
 import io.headgate.proxy.upstream.UpstreamStream;
 import io.headgate.proxy.upstream.WorkerPool;
@@ -19,6 +22,9 @@ final class RunningSubrequest extends SecondaryRequest {
 
     private final Subrequest request;
     private final long deadlineNanos;
+    // Those of the client's request, with which the subrequest ends at the latest.
+    private final @Nullable TraceContext trace;
+    private final @Nullable TraceRecorder recorder;
 
     /** Null unless the handler wants the body. */
     private @Nullable ByteSink body;
@@ -27,8 +33,10 @@ final class RunningSubrequest extends SecondaryRequest {
     private boolean isFinished;
 
     /** @param chain the client's request, which is needed only during this call */
-    RunningSubrequest(ProxyWorker worker, Subrequest request, FilterChain chain) {
+    RunningSubrequest(ProxyWorker worker, Subrequest request, FilterChain chain, @Nullable TraceRecorder recorder) {
         super(worker);
+        this.recorder = recorder;
+        trace = chain.traceContext();
         this.request = request;
         deadlineNanos = chain.nowNanos() + request.timeoutNanos();
         WorkerPool pool = worker.findPool(request.pool());
@@ -60,11 +68,23 @@ final class RunningSubrequest extends SecondaryRequest {
 
     @Override
     void writeTo(UpstreamStream to) {
-        to.sendHead(worker.copyToDirect(request.head()), /* end= */ true);
+        long spanId = recorder == null ? 0 : recorder.callSent(System.nanoTime());
+        ByteSink head = trace == null
+                ? request.head()
+                : trace.applyTo(request.head(), trace.isSampled() ? spanId : trace.spanId());
+        to.sendHead(worker.copyToDirect(head), /* end= */ true);
+    }
+
+    @Override
+    void onAttempt(long nowNanos) {
+        selector.record(recorder, TraceStep.Kind.SUBREQUEST, request.method(), nowNanos);
     }
 
     @Override
     void onHead(ResponseHead response) {
+        if (recorder != null) {
+            recorder.callResponded(response.status(), System.nanoTime());
+        }
         body = request.handler().onHead(response) ? new ByteSink(0) : null;
     }
 
@@ -85,12 +105,18 @@ final class RunningSubrequest extends SecondaryRequest {
     @Override
     void onComplete() {
         isFinished = true;
+        if (recorder != null) {
+            recorder.endCall(System.nanoTime());
+        }
         request.handler().onComplete(body == null ? NO_BODY : Arrays.copyOf(body.bytes(), body.length()));
     }
 
     @Override
     void onFailure(AttemptFailure failure) {
         long nowNanos = System.nanoTime();
+        if (recorder != null) {
+            recorder.failCall(failure.reason(), /* detail= */ null, nowNanos);
+        }
         boolean isRetriable = failure == AttemptFailure.RESET || !failure.mayHaveArrived();
         if (isRetriable && !hasResponse() && selector.attempts() == 1 && deadlineNanos - nowNanos > 0) {
             // An endpoint that has closed one idle connection has probably closed the others too.

@@ -37,6 +37,9 @@ abstract class SecondaryRequest extends TimerWheel.Timer implements UpstreamCall
         selector = new EndpointSelector(worker);
     }
 
+    /** Precedes each attempt, whose endpoint {@link #selector} has chosen. */
+    void onAttempt(long nowNanos) {}
+
     /** Writes the whole request. */
     abstract void writeTo(UpstreamStream to);
 
@@ -66,6 +69,7 @@ abstract class SecondaryRequest extends TimerWheel.Timer implements UpstreamCall
         if (selector.requirePool().isTied()) {
             worker.pools().writers().add(this);
         }
+        onAttempt(nowNanos);
         selector.upstream().acquire(this);
         return true;
     }

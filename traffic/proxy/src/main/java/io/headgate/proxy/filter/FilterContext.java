@@ -3,6 +3,7 @@ package io.headgate.proxy.filter;
 import io.headgate.http.MatchedPath;
 import io.headgate.http.RequestPath;
 import io.headgate.proxy.message.HeaderEdits;
+import io.headgate.proxy.message.TraceContext;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -35,6 +36,10 @@ public interface FilterContext extends RequestDetails {
 
     /** Returns the value of {@code X-Request-Id} that endpoints and the access log get. */
     String requestId();
+
+    /** Returns the context of the request's server span, or null if the request is not traced. */
+    @Nullable
+    TraceContext traceContext();
 
     /** Returns whether an internal redirect has brought the request to this route. */
     boolean isRedirected();

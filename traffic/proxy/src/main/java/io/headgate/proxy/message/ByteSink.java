@@ -5,6 +5,8 @@ import java.util.Arrays;
 
 /** A reusable, growable byte array in which message heads and log lines are assembled. Confined to one event loop. */
 public final class ByteSink {
+    private static final byte[] HEX_DIGITS = ascii("0123456789abcdef");
+
     private byte[] bytes;
     private int length;
 
@@ -93,7 +95,7 @@ public final class ByteSink {
     public void putHex(long value) {
         ensure(16);
         for (int shift = 60; shift >= 0; shift -= 4) {
-            bytes[length++] = (byte) Character.forDigit((int) (value >>> shift) & 15, 16);
+            bytes[length++] = HEX_DIGITS[(int) (value >>> shift) & 15];
         }
     }
 

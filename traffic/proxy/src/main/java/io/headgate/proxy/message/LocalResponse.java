@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An HTTP response that Headgate generates itself, without an endpoint. Immutable.
@@ -12,10 +13,17 @@ import java.util.List;
  * @param contentType of {@code body}; not sent when that is empty
  * @param headerLines complete lines {@code name: value CRLF} in addition to those that every response has
  * @param close whether the connection must not be used again; for an error, only an HTTP/1 connection
+ * @param detail the cause in words for operators, which the client never gets; null if the reason is all that is known
  */
 @SuppressWarnings("ArrayRecordComponent") // wire bytes; never modified
 public record LocalResponse(
-        int status, String reason, String contentType, byte[] body, byte[] headerLines, boolean close) {
+        int status,
+        String reason,
+        String contentType,
+        byte[] body,
+        byte[] headerLines,
+        boolean close,
+        @Nullable String detail) {
     private static final byte[] EMPTY = {};
 
     private static final String REDIRECT = "redirect";
@@ -25,6 +33,15 @@ public record LocalResponse(
 
     /** The reason of the response to an HTTP-01 challenge. */
     public static final String ACME_CHALLENGE = "acme-challenge";
+
+    /** Part of a detail may come from an untrusted client. */
+    private static final int MAX_DETAIL_LENGTH = 400;
+
+    /** Creates a response without a detail. */
+    public LocalResponse(
+            int status, String reason, String contentType, byte[] body, byte[] headerLines, boolean close) {
+        this(status, reason, contentType, body, headerLines, close, /* detail= */ null);
+    }
 
     /** Returns an error response whose body has the status and reason: {@code 404 Not Found: no-route}. */
     public static LocalResponse error(int status, String reason) {
@@ -64,20 +81,26 @@ public record LocalResponse(
         byte[] line = HeaderEdits.line(name, value);
         byte[] more = Arrays.copyOf(headerLines, headerLines.length + line.length);
         System.arraycopy(line, 0, more, headerLines.length, line.length);
-        return new LocalResponse(status, reason, contentType, body, more, close);
+        return new LocalResponse(status, reason, contentType, body, more, close, detail);
     }
 
     /** Returns the same response, after which the connection is closed. */
     public LocalResponse closing() {
-        return new LocalResponse(status, reason, contentType, body, headerLines, /* close= */ true);
+        return new LocalResponse(status, reason, contentType, body, headerLines, /* close= */ true, detail);
+    }
+
+    /** Returns the same response with a {@link #detail}, which must not contain a credential. */
+    public LocalResponse withDetail(@Nullable String text) {
+        String cut = text == null || text.length() <= MAX_DETAIL_LENGTH ? text : text.substring(0, MAX_DETAIL_LENGTH);
+        return new LocalResponse(status, reason, contentType, body, headerLines, close, cut);
     }
 
     public LocalResponse withStatus(int newStatus) {
-        return new LocalResponse(newStatus, reason, contentType, body, headerLines, close);
+        return new LocalResponse(newStatus, reason, contentType, body, headerLines, close, detail);
     }
 
     public LocalResponse withBody(String newContentType, byte[] newBody) {
-        return new LocalResponse(status, reason, newContentType, newBody, headerLines, close);
+        return new LocalResponse(status, reason, newContentType, newBody, headerLines, close, detail);
     }
 
     /** Returns the lines of {@link #headerLines}, with names in lower case. */
@@ -100,7 +123,7 @@ public record LocalResponse(
                 kept.writeBytes((header.name() + ": " + header.value() + "\r\n").getBytes(StandardCharsets.ISO_8859_1));
             }
         }
-        return new LocalResponse(status, reason, contentType, body, kept.toByteArray(), close);
+        return new LocalResponse(status, reason, contentType, body, kept.toByteArray(), close, detail);
     }
 
     /** The reason phrase of RFC 9110, or {@code "Status"}. */

@@ -156,17 +156,24 @@ public final class Route {
      * @param internal whether only internal redirects may reach the route
      * @param tunnelTimeout how long an upgraded connection may be without traffic in either direction
      * @param tie the data store that its requests follow; null for none
+     * @param tracing null if neither the route nor its host has settings of its own
      */
     public record Options(
             boolean internal,
             Duration tunnelTimeout,
-            @Nullable WriterTie tie) {
+            @Nullable WriterTie tie,
+            @Nullable RouteTracing tracing) {
         /** An hour is half of the idle time that stateful firewalls commonly allow. */
-        public static final Options DEFAULT = new Options(/* internal= */ false, Duration.ofHours(1), /* tie= */ null);
+        public static final Options DEFAULT =
+                new Options(/* internal= */ false, Duration.ofHours(1), /* tie= */ null, /* tracing= */ null);
     }
 
     public @Nullable WriterTie tie() {
         return options.tie();
+    }
+
+    public @Nullable RouteTracing tracing() {
+        return options.tracing();
     }
 
     public String host() {

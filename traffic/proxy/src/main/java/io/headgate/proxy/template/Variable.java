@@ -26,6 +26,8 @@ public enum Variable {
     ESCAPED_PATH("escaped-path", Content.PATH),
     REST("rest", Content.PATH),
     REQUEST_ID("request-id", Content.TEXT),
+    TRACE_ID("trace-id", Content.TOKEN),
+    SPAN_ID("span-id", Content.TOKEN),
     TIME("time", Content.TOKEN),
     TIME_LOCAL("time-local", Content.TEXT),
     TIME_ISO("time-iso", Content.TEXT),
@@ -138,8 +140,19 @@ public enum Variable {
      */
     public boolean needsRoute() {
         return switch (this) {
-            case PATH, ESCAPED_PATH, REST, REQUEST_ID, TIME, TIME_LOCAL, TIME_ISO, USER, CLAIM, NAMED_GROUP, GROUP ->
-                true;
+            case PATH,
+                    ESCAPED_PATH,
+                    REST,
+                    REQUEST_ID,
+                    TRACE_ID,
+                    SPAN_ID,
+                    TIME,
+                    TIME_LOCAL,
+                    TIME_ISO,
+                    USER,
+                    CLAIM,
+                    NAMED_GROUP,
+                    GROUP -> true;
             default -> false;
         };
     }

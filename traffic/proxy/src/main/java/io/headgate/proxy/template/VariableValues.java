@@ -13,6 +13,7 @@ import io.headgate.proxy.filter.FilterContext;
 import io.headgate.proxy.filter.RequestDetails;
 import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.RequestHeaderLookup;
+import io.headgate.proxy.message.TraceContext;
 import io.headgate.proxy.template.TemplatePart.Reference;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -98,6 +99,8 @@ final class VariableValues {
             case ESCAPED_PATH -> request.originalTarget().split("\\?", 2)[0].replace("%", "%25");
             case REST -> routed == null ? "" : routed.matchedPath().rest(routed.path());
             case REQUEST_ID -> routed == null ? requestId.get() : routed.requestId();
+            case TRACE_ID -> trace(TraceContext::traceIdText);
+            case SPAN_ID -> trace(TraceContext::spanIdText);
             case TIME -> seconds(System.currentTimeMillis());
             case TIME_LOCAL, TIME_ISO, HOSTNAME -> MachineValues.of(reference.variable());
             case TLS_VERSION -> tls(SSLSession::getProtocol);
@@ -129,6 +132,11 @@ final class VariableValues {
         return reference.variable() == Variable.USER
                 ? AuthenticatedUser.headerValue(user.name())
                 : user.claimHeader(reference.argument());
+    }
+
+    private String trace(Function<TraceContext, String> part) {
+        TraceContext context = routed == null ? null : routed.traceContext();
+        return context == null ? "" : part.apply(context);
     }
 
     private String tls(Function<SSLSession, String> part) {

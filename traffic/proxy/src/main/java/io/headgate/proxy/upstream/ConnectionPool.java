@@ -105,6 +105,8 @@ public final class ConnectionPool {
     private Pool pool;
     private boolean retired;
     private boolean lastConnectTimedOut;
+    /** Null unless the latest connection attempt has failed. */
+    private @Nullable String lastConnectError;
 
     /** Whether {@link #serveQueue} is running. Starting a request can cause further updates. */
     private boolean isServing;
@@ -497,8 +499,19 @@ public final class ConnectionPool {
                 : failure.reason();
     }
 
-    void connectEnded(boolean timedOut) {
+    /** Records the result of a connection attempt; {@code error} is null if it has succeeded. */
+    void connectEnded(@Nullable String error, boolean timedOut) {
+        lastConnectError = error;
         lastConnectTimedOut = timedOut;
+    }
+
+    /** Returns the cause of a failed attempt in words, or null if its reason code is all that is known. */
+    public @Nullable String describe(AttemptFailure failure, boolean timedOut) {
+        return switch (failure) {
+            case CONNECT -> timedOut ? ConnectErrors.TIMED_OUT : lastConnectError;
+            case OVERLOADED -> "All connections that the pool allows to the endpoint are in use";
+            default -> null;
+        };
     }
 
     /** Returns whether the latest connection attempt timed out. It may have begun before the request that awaits it. */

@@ -103,7 +103,8 @@ final class Dialer {
             if (sent.isSuccess()) {
                 accepted(sent, address);
             } else {
-                owner.reportConnectError(ConnectErrors.describe(sent.cause()));
+                error = ConnectErrors.describe(sent.cause());
+                owner.reportConnectError(error);
                 abandon(channel, address);
             }
         });
@@ -117,7 +118,7 @@ final class Dialer {
 
     private void fail() {
         // Netty's connect timeout is rounded down to milliseconds.
-        owner.connectEnded(/* timedOut= */ deadlineNanos - System.nanoTime() < TimeUnit.MILLISECONDS.toNanos(1));
+        owner.connectEnded(error, /* timedOut= */ deadlineNanos - System.nanoTime() < TimeUnit.MILLISECONDS.toNanos(1));
         outcome.failed();
     }
 
@@ -128,9 +129,10 @@ final class Dialer {
         ChannelFuture ready = pool.tls() == null ? connected : UpstreamChannelInitializer.afterHandshake(connected);
         ready.addListener(_ -> {
             if (ready.isSuccess()) {
-                owner.connectEnded(/* timedOut= */ false);
+                owner.connectEnded(/* error= */ null, /* timedOut= */ false);
                 outcome.connected(channel, address);
             } else {
+                error = "TLS handshake failed: " + ConnectFailureText.of(ready.cause());
                 abandon(channel, address);
             }
         });

@@ -17,6 +17,7 @@ import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.message.RequestHeaderLookup;
 import io.headgate.proxy.message.RequestOrigin;
+import io.headgate.proxy.message.TraceContext;
 import io.headgate.proxy.route.Route;
 import io.headgate.proxy.stats.RouteStats;
 import io.headgate.proxy.upstream.WorkerPool;
@@ -271,6 +272,11 @@ public final class FilterChain implements FilterContext {
         identity().ensureId(worker);
         return HexFormat.of().toHexDigits(identity().idHigh())
                 + HexFormat.of().toHexDigits(identity().idLow());
+    }
+
+    @Override
+    public @Nullable TraceContext traceContext() {
+        return identity().traceContext();
     }
 
     @Override

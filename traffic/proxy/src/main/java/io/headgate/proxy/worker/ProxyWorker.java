@@ -34,6 +34,8 @@ import io.headgate.proxy.stats.ProxyStats;
 import io.headgate.proxy.stats.RoundTripObserver;
 import io.headgate.proxy.stats.RouteStats;
 import io.headgate.proxy.tls.ManagedCertificates;
+import io.headgate.proxy.trace.RequestWatcher;
+import io.headgate.proxy.trace.TracePlan;
 import io.headgate.proxy.upstream.ConnectionFactory;
 import io.headgate.proxy.upstream.Pool;
 import io.headgate.proxy.upstream.SharedPools;
@@ -65,6 +67,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -151,6 +154,8 @@ public final class ProxyWorker {
     private long nextLogsRevision = -1;
     private Set<String> secretParameters = Set.of();
     private @Nullable ExchangeObserver exchangeObserver;
+    private @Nullable TracePlan tracePlan;
+    private @Nullable RequestWatcher requestWatcher;
     /** The earliest time at which another successful request is sampled. Shared by all workers. */
     private final AtomicLong nextSampleNanos;
 
@@ -651,6 +656,27 @@ public final class ProxyWorker {
         return exchangeObserver;
     }
 
+    public void traceBy(@Nullable TracePlan plan) {
+        tracePlan = plan;
+    }
+
+    public @Nullable TracePlan tracePlan() {
+        return tracePlan;
+    }
+
+    public void watchRequests(@Nullable RequestWatcher watcher) {
+        requestWatcher = watcher;
+    }
+
+    public @Nullable RequestWatcher requestWatcher() {
+        return requestWatcher;
+    }
+
+    /** Returns the {@link ProxySnapshot#secretParameters} of the active snapshot. */
+    public Set<String> secretParameters() {
+        return secretParameters;
+    }
+
     /** Returns whether to report a successful request to the observer: at most one per second on the node. */
     public boolean isSampleDue() {
         long dueNanos = nextSampleNanos.get();
@@ -670,7 +696,16 @@ public final class ProxyWorker {
         ExchangeObserver observer = exchangeObserver;
         if (observer != null) {
             observer.ended(new CompletedExchange(
-                    listener.name(), client.client().retainableAddress(), null, null, null, status, reason, 0));
+                    listener.name(),
+                    client.client().retainableAddress(),
+                    null,
+                    null,
+                    null,
+                    status,
+                    reason,
+                    0,
+                    CompletedExchange.Request.UNKNOWN,
+                    /* detail= */ null));
         }
         AccessLogWriter log = accessLog;
         if (log != null) {
@@ -803,6 +838,11 @@ public final class ProxyWorker {
             out.putDecimal(ttlSeconds);
         }
         return out;
+    }
+
+    /** Returns the source of {@link #random}. */
+    public RandomGenerator randomSource() {
+        return random;
     }
 
     /** Returns random bits for load balancing and ids, not for secrets. */

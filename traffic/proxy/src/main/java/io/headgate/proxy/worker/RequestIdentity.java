@@ -2,6 +2,7 @@ package io.headgate.proxy.worker;
 
 import io.headgate.http.RequestHead;
 import io.headgate.proxy.filter.AuthenticatedUser;
+import io.headgate.proxy.message.TraceContext;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +13,7 @@ public final class RequestIdentity {
     private record Attachment(Object value, @Nullable Attachment previous) {}
 
     private final String protocol;
+    private final @Nullable TraceContext traceContext;
     private boolean hasId;
     private long idHigh;
     private long idLow;
@@ -20,8 +22,14 @@ public final class RequestIdentity {
     private @Nullable AuthenticatedUser user;
     private @Nullable Attachment lastAttachment;
 
-    public RequestIdentity(String protocol) {
+    public RequestIdentity(String protocol, @Nullable TraceContext traceContext) {
         this.protocol = protocol;
+        this.traceContext = traceContext;
+    }
+
+    @Nullable
+    TraceContext traceContext() {
+        return traceContext;
     }
 
     String protocol() {

@@ -297,7 +297,7 @@ class RequestHeadWriterTest {
                         || path.parse(new byte[RequestPath.scratchBytes(pathLength)]))
                 .isTrue();
         client.read(parsed);
-        RequestHeadWriter.write(out, parsed, path, route, client, /* requestIdHigh= */ 17, 18);
+        RequestHeadWriter.write(out, parsed, path, route, client, /* requestIdHigh= */ 17, 18, /* trace= */ null);
         return out.asLatin1();
     }
 }

@@ -1,0 +1,189 @@
+package io.headgate.proxy.trace;
+
+import io.headgate.http.RequestMethod;
+import io.headgate.proxy.message.TraceContext;
+import io.headgate.proxy.route.Route;
+import io.headgate.proxy.trace.TraceStep.Kind;
+import io.headgate.proxy.upstream.Pool;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the events of one request into its {@link RequestTrace}. Confined to one event loop.
+ *
+ * <p>A request has at most one call, which is an attempt or a subrequest, and one wait in progress. Starting a step
+ * ends the previous one of its sort, and the end of the request ends both. All times are monotonic.
+ */
+public final class TraceRecorder {
+    /** The name of the step in which an attempt waits for a connection of its pool. */
+    public static final String CONNECTION_QUEUE = "connection";
+
+    /** Far above what retries and internal redirects usually give. Further steps are not kept. */
+    private static final int MAX_STEPS = 64;
+
+    private final RequestTrace trace;
+    private final long startNanos;
+    private final RandomGenerator random;
+    private final @Nullable TraceSink sink;
+    private final @Nullable RequestWatcher watcher;
+
+    private @Nullable TraceStep wait;
+    private @Nullable TraceStep call;
+
+    /**
+     * Starts recording a request that has just been routed.
+     *
+     * @param sink null unless the request is sampled
+     * @param watcher null unless it wants the request
+     */
+    public TraceRecorder(
+            RequestTrace trace,
+            @Nullable Route route,
+            long startNanos,
+            RandomGenerator random,
+            @Nullable TraceSink sink,
+            @Nullable RequestWatcher watcher) {
+        this.trace = trace;
+        this.startNanos = startNanos;
+        this.random = random;
+        this.sink = sink;
+        this.watcher = watcher;
+        trace.route = route;
+    }
+
+    public void generatedRequestId(long high, long low) {
+        trace.requestIdHigh = high;
+        trace.requestIdLow = low;
+    }
+
+    public void addRequestBytes(long more) {
+        trace.requestBytes += more;
+    }
+
+    public void addResponseBytes(long more) {
+        trace.responseBytes += more;
+    }
+
+    /** Starts a {@link Kind#QUEUE}, {@link Kind#FILTER} or {@link Kind#BODY} step. */
+    public void startWait(Kind kind, String name, long nowNanos) {
+        endWait(nowNanos);
+        wait = add(kind, name, /* parent= */ call, nowNanos);
+    }
+
+    public void endWait(long nowNanos) {
+        if (wait != null) {
+            wait.endNanos = nowNanos - startNanos;
+            wait = null;
+        }
+    }
+
+    /**
+     * Starts a {@link Kind#ATTEMPT}, or a {@link Kind#SUBREQUEST} within the current wait.
+     *
+     * @param resendCount the number of earlier attempts
+     */
+    public void startCall(
+            Kind kind, Pool pool, Pool.Endpoint endpoint, RequestMethod method, int resendCount, long nowNanos) {
+        endCall(nowNanos);
+        if (kind == Kind.ATTEMPT) {
+            endWait(nowNanos);
+        }
+        TraceStep step = add(kind, pool.name(), /* parent= */ wait, nowNanos);
+        step.pool = pool;
+        step.endpoint = endpoint;
+        step.method = method == RequestMethod.OTHER ? trace.method() : method.name();
+        step.resendCount = resendCount;
+        call = step;
+    }
+
+    private TraceStep add(Kind kind, String name, @Nullable TraceStep parent, long nowNanos) {
+        var step = new TraceStep(
+                kind,
+                name,
+                TraceContext.validId(random.nextLong()),
+                parent == null ? trace.spanId() : parent.spanId(),
+                nowNanos - startNanos);
+        if (trace.steps.size() < MAX_STEPS) {
+            trace.steps.add(step);
+        }
+        return step;
+    }
+
+    /** Records that the call has a connection, and returns the span that its head must name as the parent. */
+    public long callSent(long nowNanos) {
+        if (call == null) {
+            return trace.spanId();
+        }
+        call.sentNanos = nowNanos - startNanos;
+        endWaitWithin(call, nowNanos);
+        return call.spanId();
+    }
+
+    public void callResponded(int status, long nowNanos) {
+        if (call != null) {
+            call.status = status;
+            call.headNanos = nowNanos - startNanos;
+        }
+    }
+
+    public void failCall(String reason, @Nullable String detail, long nowNanos) {
+        if (call != null) {
+            call.failure = reason;
+            call.detail = detail;
+            endCall(nowNanos);
+        }
+    }
+
+    public void endCall(long nowNanos) {
+        if (call != null) {
+            call.endNanos = nowNanos - startNanos;
+            endWaitWithin(call, nowNanos);
+            call = null;
+        }
+    }
+
+    private void endWaitWithin(TraceStep step, long nowNanos) {
+        if (wait != null && wait.parentSpanId() == step.spanId()) {
+            endWait(nowNanos);
+        }
+    }
+
+    /** Ends the steps in progress as failed, because the request is rejected or aborted. */
+    public void interrupt(String reason, long nowNanos) {
+        if (wait != null) {
+            wait.failure = reason;
+        }
+        failCall(reason, /* detail= */ null, nowNanos);
+        endWait(nowNanos);
+    }
+
+    /** Records that the head of the response goes to the client. */
+    public void responded(long nowNanos) {
+        trace.headNanos = nowNanos - startNanos;
+        endWait(nowNanos);
+    }
+
+    /** Records the pool and the last endpoint, before {@link #end}. */
+    public void forwarded(@Nullable String pool, @Nullable String endpoint) {
+        trace.pool = pool;
+        trace.endpoint = endpoint;
+    }
+
+    /** Completes the trace and hands it over. The recorder must not be used afterwards. */
+    public void end(
+            int status, @Nullable String reason, @Nullable String detail, @Nullable String user, long nowNanos) {
+        endCall(nowNanos);
+        endWait(nowNanos);
+        trace.status = status;
+        trace.reason = reason;
+        trace.detail = detail;
+        trace.user = user;
+        trace.durationNanos = nowNanos - startNanos;
+        if (sink != null) {
+            sink.accept(trace);
+        }
+        if (watcher != null) {
+            watcher.ended(trace);
+        }
+    }
+}
