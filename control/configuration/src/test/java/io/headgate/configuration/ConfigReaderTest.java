@@ -289,7 +289,7 @@ final class ConfigReaderTest {
     @Tag("slow")
     void anExpiredCertificateIsAWarning() {
         assertThat(warningsAt(Instant.parse("2500-01-01T00:00:00Z")))
-                .hasSize(6)
+                .hasSize(7)
                 .allSatisfy(warning -> assertThat(warning.toString())
                         .matches("front.yaml:[0-9:]+ (admin|sql|listeners.(edge|envoys).certificates\\[0]"
                                 + "|pools.api-next.tls|topics.clicks.kafka.tls)[.]cert: warning: "
@@ -303,7 +303,7 @@ final class ConfigReaderTest {
 
         assertThat(warningsAt(end.minus(Duration.ofDays(31)))).isEmpty();
         assertThat(warningsAt(end.minus(Duration.ofDays(12))))
-                .hasSize(6)
+                .hasSize(7)
                 .allSatisfy(warning -> assertThat(warning.toString())
                         .contains("the certificate expires in 12 days, at " + end + ". Renew it before then."));
     }

@@ -59,6 +59,18 @@ access-log:
   - syslog: { address: "127.0.0.1:514", facility: local3, severity: notice, tag: shop, hostname: false }
     format: { template: '{"client":"${client}","status":${status}}', escape: json }
     if: { template: "${header.x-debug}" }
+tracing:
+  endpoint: https://otel.example.com:4317
+  protocol: grpc
+  headers: { x-tenant: shop, api-key: { value-file: eab.key } }
+  compression: gzip
+  tls: { ca: clients.pem, cert: shop.pem, key: shop.key }
+  service-name: edge
+  resource: { deployment.environment.name: prod }
+  sample: 0.5%
+  opt-in: true
+  incoming: continue
+  trusted-clients: [10.0.0.0/8]
 outbound-proxy:
   url: http://squid.corp.example:3128
   user: headgate
@@ -177,6 +189,7 @@ hosts:
   shop.example.com:
     listeners: [edge]
     limits: [tiers]
+    tracing: true
     tls: { issuer: dev, redirect: 308, client-auth: { ca: clients.pem } }
     dns: { policy: nearest, sites: [east, west], map: world, ttl: 20s, when-all-down: use-all }
     routes:
@@ -195,6 +208,7 @@ hosts:
         canary: { pool: api-next, steps: [10%, 50%], bake: 5m, ignore: [latency] }
         limits: [per-key, logins]
         cost: 2
+        tracing: { sample: 10%, incoming: restart, span-name: shop-api, attributes: { team: checkout } }
         priority: { header: x-priority, from: ["10.0.0.0/8"], otherwise: high }
         rewrite: { prefix: /v2, host: internal.example.com }
         headers:

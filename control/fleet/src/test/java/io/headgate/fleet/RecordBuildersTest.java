@@ -86,6 +86,7 @@ final class RecordBuildersTest {
                 pool: shop
                 mirror: shop
                 cost: 7
+                tracing: false
                 priority: { header: x-priority, from: [127.0.0.0/8] }
                 headers: { request: { set: { x-shop: cart } } }
           db.test: { dns: { policy: failover, sites: [east] }, pools: [shop] }

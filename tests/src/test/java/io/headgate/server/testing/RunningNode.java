@@ -135,7 +135,8 @@ public final class RunningNode implements AutoCloseable {
                 written.hosts(),
                 written.pools(),
                 written.rollout(),
-                written.canaries());
+                written.canaries(),
+                written.tracing());
         node.apply(configuration, compiler.compile(configuration, revision + 1));
         revision++;
         return configuration;

@@ -14,6 +14,8 @@ import io.headgate.configuration.read.ReferencedFiles;
 import io.headgate.configuration.read.SqlConfigReader;
 import io.headgate.configuration.read.TopLevelReader;
 import io.headgate.configuration.tls.DefaultListeners;
+import io.headgate.configuration.tracing.CollectorConfig;
+import io.headgate.configuration.tracing.TracingConfig;
 import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.EnvironmentTag;
@@ -219,7 +221,7 @@ public record NodeFile(
                     ? top.require(STORE, value -> value.object(section -> store(section, member)))
                     : member == null ? null : member.access();
             var own = new LinkedHashMap<String, Member>();
-            for (String key : List.of("admin", "sql", "access-log", "dns", "listeners")) {
+            for (String key : List.of("admin", "sql", "access-log", TracingConfig.KEY, "dns", "listeners")) {
                 Member existing = root.members().get(key);
                 if (existing != null) {
                     own.put(key, existing);
@@ -229,6 +231,7 @@ public record NodeFile(
             // Read again when it has taken its place in the configuration; here for what is wrong with it.
             top.read("sql", value -> value.object(section -> SqlConfigReader.read(section, files, admin)));
             top.read("access-log", TopLevelReader.accessLogs(files)::logs);
+            top.read(TracingConfig.KEY, value -> value.object(TopLevelReader.collectors(files)::readOwn));
             top.read(
                     "dns",
                     value -> value.object(section -> section.require("bind", all -> all.list(AddressReader::bind))));
@@ -724,11 +727,23 @@ public record NodeFile(
             } else if (existing != null
                     && existing.value() instanceof Mapping below
                     && member.value() instanceof Mapping mine) {
-                Mapping merged = key.equals("dns") ? bound(below, mine) : listeners(below, mine);
+                Mapping merged = switch (key) {
+                    case "dns" -> bound(below, mine);
+                    case TracingConfig.KEY -> withCollector(below, mine);
+                    default -> listeners(below, mine);
+                };
                 members.put(key, new Member(existing.keyAt(), merged));
             }
         });
         return new Mapping(shared.at(), new LinkedHashMap<>(members));
+    }
+
+    /** Replaces the collector as a whole, so that neither file's credentials reach the other's endpoint. */
+    private static Mapping withCollector(Mapping shared, Mapping mine) {
+        var members = new LinkedHashMap<>(shared.members());
+        CollectorConfig.KEYS.forEach(members::remove);
+        members.putAll(mine.members());
+        return new Mapping(shared.at(), members);
     }
 
     private static Mapping listeners(Mapping shared, Mapping mine) {

@@ -4,6 +4,7 @@ import io.headgate.configuration.anycast.AnycastConfig;
 import io.headgate.configuration.outbound.OutboundProxyConfig;
 import io.headgate.configuration.rollout.CanaryDeclaration;
 import io.headgate.configuration.rollout.RolloutPolicy;
+import io.headgate.configuration.tracing.TracingConfig;
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.SourcePosition;
 import java.time.Duration;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param pools names are unique
  * @param rollout null if changes apply directly
  * @param canaries those that the routes of {@code hosts} declare
+ * @param tracing null if requests are not traced
  */
 public record Configuration(
         SourcePosition source,
@@ -52,7 +54,8 @@ public record Configuration(
         List<HostConfig> hosts,
         List<PoolConfig> pools,
         @Nullable RolloutPolicy rollout,
-        List<CanaryDeclaration> canaries) {
+        List<CanaryDeclaration> canaries,
+        @Nullable TracingConfig tracing) {
 
     public static final DurationBounds ANNOUNCE = new DurationBounds(Duration.ZERO, Duration.ofMinutes(10));
     public static final Duration DEFAULT_ANNOUNCE = Duration.ofSeconds(5);
@@ -70,7 +73,7 @@ public record Configuration(
         TUNNEL_DRAIN.check("tunnel-drain", tunnelDrain);
     }
 
-    /** Creates a configuration without anycast addresses, a rollout policy and canaries. */
+    /** Creates a configuration without anycast addresses, a rollout policy, canaries and tracing. */
     public Configuration(
             SourcePosition source,
             NamedObjects objects,
@@ -103,7 +106,8 @@ public record Configuration(
                 hosts,
                 pools,
                 /* rollout= */ null,
-                /* canaries= */ List.of());
+                /* canaries= */ List.of(),
+                /* tracing= */ null);
     }
 
     /** The named sites; empty means one unnamed site. */
@@ -149,7 +153,8 @@ public record Configuration(
                 hosts,
                 filled,
                 rollout,
-                canaries);
+                canaries,
+                tracing);
     }
 
     public Configuration withSites(List<SiteConfig> sites) {
@@ -172,7 +177,8 @@ public record Configuration(
                 hosts,
                 pools,
                 rollout,
-                canaries);
+                canaries,
+                tracing);
     }
 
     public Configuration withDns(DnsConfig other) {
@@ -193,7 +199,8 @@ public record Configuration(
                 hosts,
                 pools,
                 rollout,
-                canaries);
+                canaries,
+                tracing);
     }
 
     public Configuration withAdmin(AdminConfig other) {
@@ -214,7 +221,8 @@ public record Configuration(
                 hosts,
                 pools,
                 rollout,
-                canaries);
+                canaries,
+                tracing);
     }
 
     /** The pool of that name. Linear time. */

@@ -1,6 +1,7 @@
 package io.headgate.configuration.model;
 
 import io.headgate.balance.WriterTie;
+import io.headgate.configuration.tracing.RouteTracingConfig;
 import io.headgate.configuration.yaml.IntRange;
 import io.headgate.configuration.yaml.SourcePosition;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param inheritedFilters the keys of the filters that are the host's defaults
  * @param headers the host's changes followed by the route's own
  * @param follows its tie to a data store, or else its host's; null: none
+ * @param tracing its own over its host's; null if neither has the key
  */
 public record RouteConfig(
         SourcePosition source,
@@ -37,7 +39,8 @@ public record RouteConfig(
         List<String> inheritedFilters,
         FilterReferences filterReferences,
         HeadersConfig headers,
-        @Nullable WriterTie follows) {
+        @Nullable WriterTie follows,
+        @Nullable RouteTracingConfig tracing) {
     public static final IntRange COST = new IntRange(0, 1_000_000);
     public static final int DEFAULT_COST = 1;
 
@@ -67,7 +70,8 @@ public record RouteConfig(
                 .inheritedFilters(inheritedFilters)
                 .filterReferences(filterReferences)
                 .headers(headers)
-                .follows(follows);
+                .follows(follows)
+                .tracing(tracing);
     }
 
     /** The pools and the routes that filters name, such as a mirror and the target of an internal redirect. */
@@ -154,6 +158,7 @@ public record RouteConfig(
         private FilterReferences filterReferences = FilterReferences.NONE;
         private HeadersConfig headers = HeadersConfig.NONE;
         private @Nullable WriterTie follows;
+        private @Nullable RouteTracingConfig tracing;
 
         private Builder(SourcePosition source, String name, MatchConfig match, ActionConfig action) {
             this.source = source;
@@ -232,6 +237,11 @@ public record RouteConfig(
             return this;
         }
 
+        public Builder tracing(@Nullable RouteTracingConfig tracing) {
+            this.tracing = tracing;
+            return this;
+        }
+
         public RouteConfig build() {
             return new RouteConfig(
                     source,
@@ -248,7 +258,8 @@ public record RouteConfig(
                     inheritedFilters,
                     filterReferences,
                     headers,
-                    follows);
+                    follows,
+                    tracing);
         }
     }
 }

@@ -29,7 +29,16 @@ public record ConfigObjectId(String kind, String name) implements Comparable<Con
     private static final List<String> ORDER = Stream.of(
                     List.of("sites", "data-stores", "dns", "listeners", "hosts", "pools"),
                     REGISTERED,
-                    List.of("delivery", "admin", "sql", "access-log", "announce", "drain", "tunnel-drain", "rollout"))
+                    List.of(
+                            "delivery",
+                            "admin",
+                            "sql",
+                            "access-log",
+                            "tracing",
+                            "announce",
+                            "drain",
+                            "tunnel-drain",
+                            "rollout"))
             .flatMap(List::stream)
             .distinct()
             .toList();

@@ -11,6 +11,8 @@ import io.headgate.configuration.model.HostPattern;
 import io.headgate.configuration.model.PathStrictness;
 import io.headgate.configuration.model.RouteConfig;
 import io.headgate.configuration.tls.HostTlsReader;
+import io.headgate.configuration.tracing.TracingConfig;
+import io.headgate.configuration.tracing.read.TracingReader;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.DeclaredNames;
 import io.headgate.configuration.yaml.SourcePosition;
@@ -133,6 +135,7 @@ final class HostReader {
         if (known != null && isStillValid(known, on)) {
             section.has("headers");
             section.has("limits");
+            section.has(TracingConfig.KEY);
             RouteFiltersReader.INHERITED.forEach(type -> section.has(type.key()));
             section.has("routes");
             before.keep(host.node(), known);
@@ -146,8 +149,9 @@ final class HostReader {
         var filters = new RouteFiltersReader(section, pools, authenticators, topics, files);
         ForeignSyntax.reviewHostDefaults(host);
         List<String> hostLimits = section.read("limits", List.of(), limits::referEach);
+        var tracing = section.has(TracingConfig.KEY) ? TracingReader.ofRoute(section, /* inherited= */ null) : null;
         var reader = new RouteReader(
-                new RouteReader.Host(entry.name(), on, order, headers, hostLimits, follows),
+                new RouteReader.Host(entry.name(), on, order, headers, hostLimits, follows, tracing),
                 filters,
                 pools,
                 limits,
@@ -189,6 +193,7 @@ final class HostReader {
             @Nullable WriterTie follows) {
         section.conflict("listeners", "applies only to a host with routes");
         section.conflict("tls", "applies only to a host with routes");
+        section.conflict(TracingConfig.KEY, "applies only to a host with routes");
         List<String> behind = section.list("pools", pools::refer);
         return pattern == null || answered == null
                 ? null

@@ -462,7 +462,7 @@ final class PoolReader {
         return uris == null ? null : uris.stream().map(uri -> "URI:" + uri).toList();
     }
 
-    private static ListenerConfig.@Nullable Certificate clientCertificate(YamlSection section, ReferencedFiles files) {
+    static ListenerConfig.@Nullable Certificate clientCertificate(YamlSection section, ReferencedFiles files) {
         YamlValue cert = section.find("cert");
         YamlValue separateKey = section.find("key");
         if (cert == null) {

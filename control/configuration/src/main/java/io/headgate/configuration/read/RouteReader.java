@@ -9,6 +9,9 @@ import io.headgate.configuration.model.PriorityConfig;
 import io.headgate.configuration.model.RequestPriority;
 import io.headgate.configuration.model.RouteConfig;
 import io.headgate.configuration.model.RouteConfig.Visibility;
+import io.headgate.configuration.tracing.RouteTracingConfig;
+import io.headgate.configuration.tracing.TracingConfig;
+import io.headgate.configuration.tracing.read.TracingReader;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.DeclaredNames;
 import io.headgate.configuration.yaml.ProblemCollector;
@@ -33,7 +36,8 @@ final class RouteReader {
             HostConfig.RouteOrder order,
             HeadersConfig headers,
             List<String> limits,
-            @Nullable WriterTie follows) {}
+            @Nullable WriterTie follows,
+            @Nullable RouteTracingConfig tracing) {}
 
     private final Host host;
     private final ActionReader actions;
@@ -72,6 +76,7 @@ final class RouteReader {
         section.has("cost");
         section.has("access-log"); // AccessLogReader reads it.
         var follows = follows(section);
+        var tracing = section.has(TracingConfig.KEY) ? TracingReader.ofRoute(section, host.tracing()) : host.tracing();
         ActionReader.FORWARDING_KEYS.forEach(section::has);
         section.notHere("unknown key. To serve a directory, write files: DIRECTORY", "root", "alias");
         section.notHere("unknown key. Use try and fallback under files", "try_files", "try-files", "try");
@@ -106,6 +111,7 @@ final class RouteReader {
                 .filterReferences(own.references())
                 .headers(host.headers().then(headers))
                 .follows(follows)
+                .tracing(tracing)
                 .build();
     }
 

@@ -28,6 +28,9 @@ import io.headgate.configuration.tls.CertificateFiles;
 import io.headgate.configuration.tls.ClientAuthReader;
 import io.headgate.configuration.tls.HostTlsReader;
 import io.headgate.configuration.tls.ListenerTlsReader;
+import io.headgate.configuration.tracing.TracingConfig;
+import io.headgate.configuration.tracing.read.CollectorReader;
+import io.headgate.configuration.tracing.read.TracingReader;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.DeclaredNames;
 import io.headgate.configuration.yaml.TextRule;
@@ -102,6 +105,7 @@ public final class TopLevelReader {
         var outboundProxy = OutboundProxyReader.read(top, files);
         boolean isShared = files.isFromOthers() || files.missing() == ReferencedFiles.Missing.ELSEWHERE;
         var anycast = AnycastConfig.read(top, files.folder(), isShared);
+        var tracing = top.has(TracingConfig.KEY) ? TracingReader.read(top, collectors(files)) : null;
         var announce = top.duration("announce", Configuration.DEFAULT_ANNOUNCE, Configuration.ANNOUNCE);
         var drain = top.duration("drain", Configuration.DEFAULT_DRAIN, Configuration.DRAIN);
         var tunnelDrain = tunnelDrain(top, drain);
@@ -142,6 +146,7 @@ public final class TopLevelReader {
         AuthValidator.validateHeaderUses(authenticators, hostNames, hostConfigs, objects.entries(ObjectKind.LIMITS));
         OidcPathValidator.validate(authenticators, hostNames, hostConfigs);
         PublicIssuerValidator.validate(authenticators, hostNames, hostConfigs);
+        TracingReader.review(top, hostNames, hostConfigs, isComplete);
         if (!top.has("dns")) {
             warnOfUnansweredHosts(hostNames);
         }
@@ -176,7 +181,8 @@ public final class TopLevelReader {
                 hostConfigs,
                 poolConfigs,
                 rollout,
-                canaries(hostNames, poolNames));
+                canaries(hostNames, poolNames),
+                tracing);
         if (delivery != null) {
             DeliveryValidator.validate(configuration, delivery, objects.entries(ObjectKind.SUBSCRIPTIONS), hostNames);
         }
@@ -268,6 +274,15 @@ public final class TopLevelReader {
     /** Returns the reader of {@code access-log}, which a node file may have too. */
     public static AccessLogReader accessLogs(ReferencedFiles files) {
         return new AccessLogReader(files::logFile, value -> AddressReader.endpoint(value, files));
+    }
+
+    /** Returns the reader of the collector in {@code tracing}, which a node file may have too. */
+    public static CollectorReader collectors(ReferencedFiles files) {
+        boolean isShared = files.isFromOthers() || files.missing() == ReferencedFiles.Missing.ELSEWHERE;
+        return new CollectorReader(
+                new ReferencedCertificateFiles(files),
+                section -> PoolReader.clientCertificate(section, files),
+                value -> isShared && !files.exposure().logs().isInNodeFile(value));
     }
 
     /** Names of listeners that take no requests for hosts, with what they speak. */

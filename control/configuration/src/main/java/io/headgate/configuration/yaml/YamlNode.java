@@ -40,7 +40,7 @@ public sealed interface YamlNode {
         static final int FROM_ENVIRONMENT = -2;
 
         /** Returns whether the text may be a secret. It then also counts as text, whatever its kind. */
-        boolean isFromEnvironment() {
+        public boolean isFromEnvironment() {
             return contentColumns == FROM_ENVIRONMENT;
         }
     }

@@ -565,6 +565,8 @@ public final class ConfigEditor {
                 difference.written().keySet());
         EditChecks.checkCanaries(
                 repository, valid.configuration(), difference.written().keySet());
+        EditChecks.checkTracing(
+                repository, valid.configuration(), difference.written().keySet());
         warnings.addAll(EditChecks.drainWarnings(
                 valid.configuration(), difference.written().keySet()));
         List<String> objections = force ? List.of() : guard.objections(changed(difference), valid.configuration());

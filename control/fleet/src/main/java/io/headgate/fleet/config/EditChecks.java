@@ -5,6 +5,7 @@ import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.objects.ConfigObjectId;
+import io.headgate.configuration.tracing.TracingConfig;
 import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.YamlNode.Member;
@@ -88,6 +89,20 @@ final class EditChecks {
             throw new ConfigRejectedException(
                     List.of("clients cannot return gradually while nodes run an earlier" + " release: "
                             + ProblemCollector.listed(older) + ". Upgrade them, or omit --over and return-over."));
+        }
+    }
+
+    /** @throws ConfigRejectedException if a written object has the key {@code tracing}, and a node cannot read it */
+    static void checkTracing(ConfigRepository repository, Configuration next, Set<ConfigObjectId> written) {
+        boolean isWritten = written.contains(new ConfigObjectId(TracingConfig.KEY, ""))
+                || (written.stream().anyMatch(id -> id.kind().equals("hosts"))
+                        && next.hosts().stream()
+                                .flatMap(host -> host.routes().stream())
+                                .anyMatch(route -> route.tracing() != null));
+        List<String> older = isWritten ? repository.nodesWithout(NodeCapabilities::readsTracing) : List.of();
+        if (!older.isEmpty()) {
+            throw new ConfigRejectedException(List.of("tracing cannot be set while nodes run an earlier release: "
+                    + ProblemCollector.listed(older) + ". Upgrade them first."));
         }
     }
 

@@ -45,6 +45,10 @@ record NodeCapabilities(
         return featureLevel != null && featureLevel >= ConfigRepository.STEERING_LEVEL;
     }
 
+    boolean readsTracing() {
+        return featureLevel != null && featureLevel >= 6;
+    }
+
     boolean readsCarriedFiles() {
         return featureLevel != null && featureLevel >= 3;
     }

@@ -119,7 +119,8 @@ final class ConfigurationMerger {
                         base.pools(),
                         cluster.pools().stream().map(BackendPool::config).toList()),
                 base.rollout(),
-                base.canaries());
+                base.canaries(),
+                base.tracing());
     }
 
     private static <T> Set<String> names(List<T> all, Function<T, String> name) {

@@ -196,7 +196,8 @@ class ProbeFiltersTest {
                 List.of(host.toBuilder().dns(north).build()),
                 before.pools(),
                 before.rollout(),
-                before.canaries()));
+                before.canaries(),
+                before.tracing()));
         assertThat(exchange(get("js.probe.example.com", "/probe.js", ""))).contains(ProbeName.prefix("north"));
     }
 
