@@ -2,6 +2,8 @@ package io.headgate.server;
 
 import static java.util.Map.entry;
 
+import io.headgate.base.ErrorText;
+import io.headgate.cli.CommandError;
 import io.headgate.cli.CommandSpecs;
 import io.headgate.cli.ContextCommand;
 import io.headgate.cli.cluster.ClusterCommand;
@@ -127,7 +129,19 @@ public final class Main {
         return commandLine
                 .setHelpFactory(GroupedHelp::new)
                 .setCaseInsensitiveEnumValuesAllowed(true)
-                .setParameterExceptionHandler(new UsageError());
+                .setParameterExceptionHandler(new UsageError())
+                .setExecutionExceptionHandler(Main::failed);
+    }
+
+    /** Reports a failure that the command has not handled. Only a bug is printed with its stack trace. */
+    private static int failed(Exception failure, CommandLine command, CommandLine.ParseResult parsed) {
+        if (ErrorText.isBug(failure)) {
+            command.getErr().print("internal error: ");
+            failure.printStackTrace(command.getErr());
+            command.getErr().flush();
+            return CommandLine.ExitCode.SOFTWARE;
+        }
+        return CommandError.say(command.getCommandSpec(), ErrorText.of(failure).split("\n", -1));
     }
 
     /** Every command that has {@code -V} says the same. */

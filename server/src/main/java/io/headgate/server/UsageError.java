@@ -1,10 +1,12 @@
 package io.headgate.server;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.yaml.SpellingSuggestions;
 import io.headgate.telemetry.DisplayText;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import picocli.CommandLine;
 import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.ParameterException;
@@ -16,7 +18,7 @@ final class UsageError implements IParameterExceptionHandler {
     public int handleParseException(ParameterException wrong, String[] arguments) {
         CommandLine command = wrong.getCommandLine();
         PrintWriter err = command.getErr();
-        String.valueOf(wrong.getMessage()).lines().map(DisplayText::text).forEach(err::println);
+        message(wrong).lines().map(DisplayText::text).forEach(err::println);
         String hint = CommandSuggestions.hint(command.getCommandSpec().qualifiedName(), wrong, arguments);
         if (hint != null) {
             err.println("In Headgate, use: " + hint);
@@ -29,6 +31,17 @@ final class UsageError implements IParameterExceptionHandler {
         err.println("See '" + command.getCommandSpec().qualifiedName() + " --help'.");
         err.flush();
         return command.getCommandSpec().exitCodeOnInvalidInput();
+    }
+
+    /** picocli quotes a converter's exception with its class name. */
+    private static String message(ParameterException wrong) {
+        String message = String.valueOf(wrong.getMessage());
+        Throwable cause = wrong.getCause();
+        return cause == null
+                ? message
+                : message.replaceFirst(
+                        "(?s)cannot convert ('.*') to \\w+ \\(.*",
+                        "$1 is invalid: " + Matcher.quoteReplacement(ErrorText.of(cause)));
     }
 
     /** picocli compares pairs of letters, so it finds nothing for a short word in which two are swapped. */

@@ -3,6 +3,7 @@ package io.headgate.cli;
 import io.headgate.admin.AdminServer;
 import io.headgate.base.AddressText;
 import io.headgate.base.Attempt;
+import io.headgate.base.ErrorText;
 import io.headgate.base.Json;
 import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.telemetry.DisplayText;
@@ -189,7 +190,7 @@ public final class AdminClient {
         }
         return failure instanceof TlsExpectedException
                 ? String.valueOf(failure.getMessage())
-                : address + ": " + failure.getMessage() + ". Check that this is a node's admin address.";
+                : address + ": " + ErrorText.of(failure) + ". Check that this is a node's admin address.";
     }
 
     /** What is done with a node's status. */

@@ -2,6 +2,7 @@ package io.headgate.cli;
 
 import io.headgate.admin.AdminCertificate;
 import io.headgate.base.AddressText;
+import io.headgate.base.ErrorText;
 import io.headgate.component.config.NodeFile;
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
@@ -96,7 +97,7 @@ public final class AdminOptions {
             tls = isTls ? AdminCertificate.client(authority) : null;
         } catch (IOException e) {
             throw new ParameterException(
-                    spec.commandLine(), "cannot read --cacert or --token-file: " + e.getMessage(), e);
+                    spec.commandLine(), "cannot read --cacert or --token-file: " + ErrorText.of(e), e);
         }
         try {
             return new AdminClient(address, tls, token);

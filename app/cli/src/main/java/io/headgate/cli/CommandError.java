@@ -1,6 +1,6 @@
 package io.headgate.cli;
 
-import io.headgate.base.FileErrors;
+import io.headgate.base.ErrorText;
 import io.headgate.telemetry.DisplayText;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -23,6 +23,6 @@ public final class CommandError {
 
     /** Likewise for a file or folder that could not be used, which the system often names without a reason. */
     public static int say(CommandSpec spec, IOException failure) {
-        return say(spec, FileErrors.describe(failure));
+        return say(spec, ErrorText.of(failure));
     }
 }

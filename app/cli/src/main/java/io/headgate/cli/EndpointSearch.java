@@ -1,6 +1,7 @@
 package io.headgate.cli;
 
 import io.grpc.StatusRuntimeException;
+import io.headgate.base.ErrorText;
 import io.headgate.etcd.EtcdAccessDenied;
 import io.headgate.etcd.EtcdConnection;
 import io.headgate.etcd.EtcdMethods;
@@ -102,7 +103,7 @@ final class EndpointSearch implements AutoCloseable {
         } catch (StatusRuntimeException e) {
             return new Response(index, /* hasLeader= */ false, StoreText.reason(e.getStatus()));
         } catch (RuntimeException e) {
-            return new Response(index, /* hasLeader= */ false, e.toString()); // The search must not wait for ever.
+            return new Response(index, /* hasLeader= */ false, ErrorText.of(e)); // The search must not wait for ever.
         }
     }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.headgate.base.ErrorText;
 import io.headgate.base.Json;
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.yaml.DurationBounds;
@@ -271,7 +272,7 @@ public final class StoreClientOptions {
         } catch (StatusRuntimeException e) {
             return failed(session.endpoint() + ": " + StoreText.reason(e.getStatus()) + unknown(e.getStatus()));
         } catch (IOException e) {
-            return failed(e.getMessage() == null ? e.toString() : e.getMessage());
+            return failed(ErrorText.of(e));
         }
     }
 
@@ -347,8 +348,7 @@ public final class StoreClientOptions {
 
     /** The files of TLS are not what they should be. */
     ParameterException wrongFiles(Exception e) {
-        return new ParameterException(
-                spec.commandLine(), "--cacert, --cert, --key: " + (e.getMessage() == null ? e : e.getMessage()), e);
+        return new ParameterException(spec.commandLine(), "--cacert, --cert, --key: " + ErrorText.of(e), e);
     }
 
     private void checkOptions() {

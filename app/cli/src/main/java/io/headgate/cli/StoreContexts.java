@@ -1,6 +1,7 @@
 package io.headgate.cli;
 
 import io.headgate.base.DurableFiles;
+import io.headgate.base.ErrorText;
 import io.headgate.component.config.NodeFile;
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.read.ReferencedFiles;
@@ -103,7 +104,7 @@ public record StoreContexts(
                 });
             }
         } catch (IOException e) {
-            throw new ConfigRejectedException(List.of(String.valueOf(e.getMessage())));
+            throw new ConfigRejectedException(List.of(ErrorText.of(e)));
         }
         if (read == null || problems.refused()) {
             throw new ConfigRejectedException(problems.texts());

@@ -1,5 +1,6 @@
 package io.headgate.cli;
 
+import io.headgate.base.ErrorText;
 import io.headgate.etcd.EtcdLogin;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,7 +41,7 @@ public final class StoreLoginOptions {
         try {
             login.checkFile();
         } catch (IOException e) {
-            throw new IllegalArgumentException(e.getMessage(), e);
+            throw new IllegalArgumentException(ErrorText.of(e), e);
         }
         return login;
     }

@@ -1,5 +1,6 @@
 package io.headgate.demo;
 
+import io.headgate.base.ErrorText;
 import io.headgate.cli.CommandSpecs;
 import io.headgate.cli.drill.DrillCommand;
 import io.headgate.probe.Canary;
@@ -149,7 +150,7 @@ final class DemoDrillScript {
             try (var _ = new Socket(DemoSites.WEST, sites.service())) {
                 return "";
             } catch (IOException e) {
-                return String.valueOf(e.getMessage());
+                return ErrorText.of(e);
             }
         });
     }

@@ -2,6 +2,7 @@ package io.headgate.demo;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.headgate.base.ErrorText;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -154,7 +155,7 @@ final class DemoLoad implements DemoClients {
                 }
             } catch (IOException e) {
                 disconnect();
-                noteLoss((isPassedOn ? "TCP" : "HTTP") + " listener: " + e.getMessage());
+                noteLoss((isPassedOn ? "TCP" : "HTTP") + " listener: " + ErrorText.of(e));
             }
         }
 

@@ -1,5 +1,6 @@
 package io.headgate.demo;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.yaml.IntRange;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -46,7 +47,7 @@ final class DemoPorts implements AutoCloseable {
             web = wanted;
             return wanted;
         } catch (IOException e) {
-            throw new IOException("--port: " + wanted + ": " + e.getMessage() + ". Choose a free port.", e);
+            throw new IOException("--port: " + wanted + ": " + ErrorText.of(e) + ". Choose a free port.", e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.headgate.demo;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.node.dns.DnsSiteRow;
 import io.headgate.telemetry.RowCells;
@@ -270,7 +271,7 @@ final class DemoRunner {
         try {
             part.start();
         } catch (IOException e) {
-            throw new DemoFailure(part.name() + " restarts", String.valueOf(e.getMessage()));
+            throw new DemoFailure(part.name() + " restarts", ErrorText.of(e));
         }
     }
 

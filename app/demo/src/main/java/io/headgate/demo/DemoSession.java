@@ -1,5 +1,6 @@
 package io.headgate.demo;
 
+import io.headgate.base.ErrorText;
 import io.headgate.cli.CommandError;
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.process.Signals;
@@ -68,7 +69,7 @@ final class DemoSession {
             scenario.play(this);
             return CommandLine.ExitCode.OK;
         } catch (IOException | InterruptedException | DemoFailure e) {
-            failure = name + ": " + e.getMessage();
+            failure = name + ": " + ErrorText.of(e);
         } finally {
             processes.forEach(DemoProcess::stop);
             finish();

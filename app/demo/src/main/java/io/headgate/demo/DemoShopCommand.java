@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.headgate.base.ErrorText;
 import io.headgate.member.StoreConnectionSettings;
 import io.headgate.member.StoreEndpoint;
 import io.headgate.store.Bytes;
@@ -99,7 +100,7 @@ public final class DemoShopCommand implements Callable<Integer> {
             try {
                 serve(exchange, store);
             } catch (Unavailable | IOException e) {
-                say(exchange, 503, String.valueOf(e.getMessage()));
+                say(exchange, 503, ErrorText.of(e));
             }
         }
     }
@@ -134,7 +135,7 @@ public final class DemoShopCommand implements Callable<Integer> {
                 return new String(price.readNBytes(MAX_ORDER_BYTES), UTF_8);
             }
         } catch (IOException e) {
-            throw new IOException("no price from " + prices.getAuthority() + ": " + e.getMessage(), e);
+            throw new IOException("no price from " + prices.getAuthority() + ": " + ErrorText.of(e), e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.headgate.demo;
 
+import io.headgate.base.ErrorText;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -51,7 +52,7 @@ public final class DemoSites {
             } catch (IOException taken) {
                 if (web != null) {
                     throw new IOException(
-                            "--port: " + web + ": " + taken.getMessage() + ". Choose a free port.", taken);
+                            "--port: " + web + ": " + ErrorText.of(taken) + ". Choose a free port.", taken);
                 }
                 found = held.next(0);
             }
@@ -74,7 +75,7 @@ public final class DemoSites {
                     return hold(wanted);
                 } catch (IOException e) {
                     if (wanted != 0 || attempt == ATTEMPTS) {
-                        throw new IOException(e.getMessage() + " at " + String.join(", ", ADDRESSES), e);
+                        throw new IOException(ErrorText.of(e) + " at " + String.join(", ", ADDRESSES), e);
                     }
                 }
             }

@@ -1,6 +1,7 @@
 package io.headgate.node;
 
 import io.headgate.autoscale.Autoscaler;
+import io.headgate.base.ErrorText;
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.component.NodeComponent;
 import io.headgate.component.NodeContext;
@@ -365,7 +366,7 @@ public final class NodeRuntime {
             configuration.refill();
         } catch (IOException e) {
             if (!node.isShuttingDown()) {
-                events.publish(NodeEvent.Kind.PROBLEM, "pools keep their previous endpoints: " + e.getMessage());
+                events.publish(NodeEvent.Kind.PROBLEM, "pools keep their previous endpoints: " + ErrorText.of(e));
             }
         }
     }
@@ -387,7 +388,7 @@ public final class NodeRuntime {
                 member.open();
             } catch (IOException e) {
                 events.publish(
-                        NodeEvent.Kind.PROBLEM, "the node is serving without its store member: " + e.getMessage());
+                        NodeEvent.Kind.PROBLEM, "the node is serving without its store member: " + ErrorText.of(e));
             }
         }
     }
@@ -428,7 +429,7 @@ public final class NodeRuntime {
                 }
             }
         } catch (IOException e) {
-            events.publish(NodeEvent.Kind.PROBLEM, String.valueOf(e.getMessage()));
+            events.publish(NodeEvent.Kind.PROBLEM, ErrorText.of(e));
             return false;
         }
     }

@@ -10,6 +10,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.headgate.admin.AdminApi.Caller;
 import io.headgate.base.AddressText;
+import io.headgate.base.ErrorText;
 import io.headgate.base.Json;
 import io.headgate.configuration.model.AdminConfig;
 import io.headgate.configuration.model.AdminRole;
@@ -277,7 +278,7 @@ public final class AdminServer implements AutoCloseable {
             }
             return new AdminServer(config, server, address, identity, routes, console, events);
         } catch (IOException e) {
-            throw new IOException("admin.bind: " + BoundAddresses.shown(address) + ": " + e.getMessage(), e);
+            throw new IOException("admin.bind: " + BoundAddresses.shown(address) + ": " + ErrorText.of(e), e);
         }
     }
 

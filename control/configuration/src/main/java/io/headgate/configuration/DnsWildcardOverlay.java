@@ -1,5 +1,6 @@
 package io.headgate.configuration;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.DnsConfig;
 import java.net.Inet4Address;
@@ -46,7 +47,7 @@ public final class DnsWildcardOverlay implements ConfigOverlay {
                         ? interfaceAddresses()
                         : List.of(bindAddress);
             } catch (SocketException e) {
-                return Optional.of("dns.bind: cannot list this machine's addresses: " + e.getMessage());
+                return Optional.of("dns.bind: cannot list this machine's addresses: " + ErrorText.of(e));
             }
             listedFor = base;
         }

@@ -1,5 +1,6 @@
 package io.headgate.fleet;
 
+import io.headgate.base.ErrorText;
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.leader.SingletonController;
@@ -26,7 +27,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
@@ -187,7 +187,7 @@ public final class ConfigFollower implements AutoCloseable {
                     failure instanceof Unavailable unavailable && unavailable.reason() == Unavailable.Reason.DENIED;
             String diagnosis =
                     failure instanceof Unavailable && !isDenied ? node.store().leaderless() : null;
-            String message = Objects.requireNonNullElseGet(failure.getMessage(), failure::toString);
+            String message = ErrorText.of(failure);
             updateLink(new Link(/* isUp= */ false, isDenied, diagnosis == null ? message : diagnosis));
         }
     }

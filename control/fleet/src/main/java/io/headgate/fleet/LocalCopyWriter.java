@@ -1,5 +1,6 @@
 package io.headgate.fleet;
 
+import io.headgate.base.ErrorText;
 import io.headgate.base.task.SupervisedTask;
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.fleet.membership.LocalConfigCopy;
@@ -99,7 +100,7 @@ final class LocalCopyWriter implements AutoCloseable {
                         "could not save a local copy of revision "
                                 + copy.revision().number()
                                 + "; the node serves it, but cannot restart with it while the store is unavailable: "
-                                + e.getMessage());
+                                + ErrorText.of(e));
             }
             throw e;
         }

@@ -1,6 +1,7 @@
 package io.headgate.fleet;
 
 import io.headgate.balance.CookieSecret;
+import io.headgate.base.ErrorText;
 import io.headgate.base.PrivateFiles;
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.configuration.ConfigResult;
@@ -252,7 +253,7 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
         } catch (IOException e) {
             events.publish(
                     NodeEvent.Kind.PROBLEM,
-                    "could not create or read the node identity file " + kept + ": " + e
+                    "could not create or read the node identity file " + kept + ": " + ErrorText.of(kept, e)
                             + ". Check the permissions of the data directory.");
             return UUID.randomUUID().toString();
         }
@@ -427,7 +428,9 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
         try {
             reader.deleteUnusedFiles();
         } catch (IOException | UncheckedIOException e) {
-            events.publish(NodeEvent.Kind.PROBLEM, "could not delete the carried files of earlier revisions: " + e);
+            events.publish(
+                    NodeEvent.Kind.PROBLEM,
+                    "could not delete the carried files of earlier revisions: " + ErrorText.of(e));
         }
     }
 

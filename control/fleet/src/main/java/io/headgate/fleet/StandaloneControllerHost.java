@@ -1,6 +1,7 @@
 package io.headgate.fleet;
 
 import io.headgate.base.Attempt;
+import io.headgate.base.ErrorText;
 import io.headgate.base.Json;
 import io.headgate.base.PrivateFiles;
 import io.headgate.base.task.SupervisedTask;
@@ -196,7 +197,10 @@ public final class StandaloneControllerHost implements AutoCloseable {
                 PrivateFiles.replace(file, Json.line(new StateFile(values)).getBytes(StandardCharsets.UTF_8));
                 inFile = values;
             } catch (IOException e) {
-                LOG.warn("cannot write the state file {}: {}; this state will be lost on restart", file, e.toString());
+                LOG.warn(
+                        "cannot write the state file {}: {}; this state will be lost on restart",
+                        file,
+                        ErrorText.of(file, e));
             }
         }
         written = now;

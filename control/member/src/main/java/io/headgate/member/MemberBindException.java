@@ -1,5 +1,6 @@
 package io.headgate.member;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.read.BoundAddresses;
 import java.io.IOException;
 import java.net.BindException;
@@ -12,7 +13,7 @@ public final class MemberBindException extends IOException {
     private final boolean isPeer;
 
     MemberBindException(boolean isPeer, InetSocketAddress address, BindException cause) {
-        super(BoundAddresses.shown(address) + ": " + cause.getMessage(), cause);
+        super(BoundAddresses.shown(address) + ": " + ErrorText.of(cause), cause);
         this.isPeer = isPeer;
     }
 

@@ -1,5 +1,6 @@
 package io.headgate.member;
 
+import io.headgate.base.ErrorText;
 import io.headgate.base.PrivateFiles;
 import io.headgate.events.EventCommand;
 import io.headgate.events.EventQuery;
@@ -90,8 +91,8 @@ public final class PrivateMember implements EventStore, AutoCloseable {
             return new PrivateMember(directory, group, disk, member, failure);
         } catch (IOException | RuntimeException e) {
             StoreMember.end(group, loop, disk, /* peerTls= */ null);
-            Throwable cause = e instanceof IOException || e.getCause() == null ? e : e.getCause();
-            throw new IOException("cannot open the event store: " + cause.getMessage(), e);
+
+            throw new IOException("cannot open the event store: " + ErrorText.of(e), e);
         }
     }
 

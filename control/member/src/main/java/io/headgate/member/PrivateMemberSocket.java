@@ -1,6 +1,6 @@
 package io.headgate.member;
 
-import io.headgate.base.FileErrors;
+import io.headgate.base.ErrorText;
 import io.headgate.events.member.EventCall;
 import io.headgate.store.BackupWriter;
 import io.headgate.store.Unavailable;
@@ -67,7 +67,7 @@ public final class PrivateMemberSocket implements AutoCloseable {
             listener.bind(UnixDomainSocketAddress.of(file));
         } catch (IOException e) {
             listener.close();
-            throw new IOException(file + ": " + FileErrors.reason(file, e), e);
+            throw new IOException(file + ": " + ErrorText.of(file, e), e);
         }
         Thread.ofVirtual().name("event-store-accept").start(this::accept);
     }
@@ -102,7 +102,7 @@ public final class PrivateMemberSocket implements AutoCloseable {
         } catch (IOException _) {
             // The client has gone away.
         } catch (CompletionException | Unavailable e) {
-            LOG.warn("a backup of the event store has failed: {}", e.getMessage());
+            LOG.warn("a backup of the event store has failed: {}", ErrorText.of(e));
         }
     }
 
@@ -144,7 +144,7 @@ public final class PrivateMemberSocket implements AutoCloseable {
             listener.close();
             Files.deleteIfExists(file);
         } catch (IOException e) {
-            LOG.warn("could not remove {}: {}", file, FileErrors.reason(file, e));
+            LOG.warn("could not remove {}: {}", file, ErrorText.of(file, e));
         }
     }
 }

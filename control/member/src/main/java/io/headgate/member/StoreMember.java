@@ -2,6 +2,7 @@ package io.headgate.member;
 
 import io.headgate.admin.CertificateExpiry;
 import io.headgate.base.Attempt;
+import io.headgate.base.ErrorText;
 import io.headgate.base.task.SupervisedTask;
 import io.headgate.etcd.EtcdRequestLimits;
 import io.headgate.etcd.EtcdServer;
@@ -185,8 +186,7 @@ public final class StoreMember implements AutoCloseable {
             if (e.getCause() instanceof BindException failure) {
                 throw new MemberBindException(/* isPeer= */ true, address(settings.peer()), failure);
             }
-            throw new IOException(
-                    e.getCause() == null ? e.getMessage() : e.getCause().getMessage(), e);
+            throw new IOException(ErrorText.of(e), e);
         } catch (IOException | RuntimeException e) {
             if (member != null) {
                 // Before its disk.

@@ -2,7 +2,7 @@ package io.headgate.member;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
-import io.headgate.pki.ConnectionFailure;
+import io.headgate.base.ErrorText;
 import io.headgate.store.MemberStatus;
 import io.headgate.telemetry.DisplayText;
 import java.nio.charset.Charset;
@@ -73,7 +73,7 @@ public final class StoreText {
         Throwable cause = status.getCause();
         if (cause != null) {
             // gRPC's own description is "io exception" and a dump of its channel pipeline.
-            return ConnectionFailure.root(cause);
+            return ErrorText.of(cause);
         }
         return status.getDescription() == null ? status.getCode().toString() : status.getDescription();
     }

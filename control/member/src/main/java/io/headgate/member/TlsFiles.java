@@ -1,6 +1,7 @@
 package io.headgate.member;
 
 import io.headgate.admin.CertificateExpiry;
+import io.headgate.base.ErrorText;
 import io.headgate.etcd.EtcdClientTls;
 import io.headgate.etcd.EtcdServerTls;
 import io.headgate.member.enrolment.MachineCredentials;
@@ -78,7 +79,7 @@ public record TlsFiles(
             }
             return null;
         } catch (IOException e) {
-            return String.valueOf(e.getMessage());
+            return ErrorText.of(e);
         }
     }
 

@@ -3,6 +3,7 @@ package io.headgate.process;
 import static io.headgate.telemetry.EventLog.fields;
 import static java.util.Map.entry;
 
+import io.headgate.base.ErrorText;
 import io.headgate.handover.HandoverClient;
 import io.headgate.handover.HandoverLink;
 import io.headgate.handover.HandoverLink.MessageType;
@@ -199,7 +200,7 @@ public final class HandoverCoordinator {
                 boolean isGone = link == null && process != null && !process.isAlive();
                 return isGone ? new Input.Failed(end()) : new Input.Tick();
             } catch (IOException e) {
-                return new Input.Failed(String.valueOf(e.getMessage()));
+                return new Input.Failed(ErrorText.of(e));
             }
         }
 
@@ -251,7 +252,7 @@ public final class HandoverCoordinator {
                 try {
                     carryOut(effect);
                 } catch (IOException | RuntimeException e) {
-                    String why = e.getMessage() == null ? e.toString() : e.getMessage();
+                    String why = ErrorText.of(e);
                     switch (handover.state()) {
                         case OVER -> {
                             problem = "the new process started serving and then exited: " + why;

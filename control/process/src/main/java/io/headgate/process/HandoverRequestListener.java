@@ -2,6 +2,7 @@ package io.headgate.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.headgate.base.ErrorText;
 import io.headgate.base.PrivateFiles;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -74,7 +75,7 @@ public final class HandoverRequestListener implements AutoCloseable {
             Thread.ofPlatform().daemon().name("headgate-handover").start(desk::run);
             return desk;
         } catch (IOException | UnsupportedOperationException e) {
-            LOG.debug("no handover: {}", e.getMessage());
+            LOG.debug("no handover: {}", ErrorText.of(e));
             return null;
         }
     }
@@ -85,7 +86,7 @@ public final class HandoverRequestListener implements AutoCloseable {
                 SocketChannel asker = socket.accept();
                 Thread.ofPlatform().daemon().name("headgate-handover-asked").start(() -> answer(asker));
             } catch (IOException e) {
-                LOG.debug("handover: no longer accepting requests: {}", e.getMessage());
+                LOG.debug("handover: no longer accepting requests: {}", ErrorText.of(e));
                 return;
             }
         }
@@ -116,7 +117,7 @@ public final class HandoverRequestListener implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            LOG.debug("handover: the client disconnected: {}", e.getMessage());
+            LOG.debug("handover: the client disconnected: {}", ErrorText.of(e));
         }
     }
 
@@ -125,7 +126,7 @@ public final class HandoverRequestListener implements AutoCloseable {
         try {
             asker.write(ByteBuffer.wrap((line + "\n").getBytes(UTF_8)));
         } catch (IOException e) {
-            LOG.debug("handover: could not send {}: {}", line, e.getMessage());
+            LOG.debug("handover: could not send {}: {}", line, ErrorText.of(e));
         }
     }
 
@@ -136,7 +137,7 @@ public final class HandoverRequestListener implements AutoCloseable {
             socket.close();
             Files.deleteIfExists(path);
         } catch (IOException e) {
-            LOG.debug("handover: {}", e.getMessage());
+            LOG.debug("handover: {}", ErrorText.of(e));
         }
         succession.stop();
         try {

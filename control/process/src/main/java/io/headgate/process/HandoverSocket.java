@@ -2,6 +2,7 @@ package io.headgate.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.headgate.base.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -44,7 +45,7 @@ public final class HandoverSocket {
             throw new IOException("there is no process " + process, e);
         } catch (IOException e) {
             throw new IOException(
-                    "process " + process + ": " + e.getMessage()
+                    "process " + process + ": " + ErrorText.of(e)
                             + ". Run handover as the user of that process, or as root.",
                     e);
         }

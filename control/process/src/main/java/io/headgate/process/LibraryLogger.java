@@ -1,5 +1,6 @@
 package io.headgate.process;
 
+import io.headgate.base.ErrorText;
 import io.headgate.telemetry.DisplayText;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
@@ -68,7 +69,10 @@ final class LibraryLogger extends LegacyAbstractLogger {
             @Nullable Throwable thrown) {
         String message = name.substring(name.lastIndexOf('.') + 1) + ": "
                 + MessageFormatter.basicArrayFormat(pattern, arguments);
-        String trace = thrown == null ? null : trace(thrown);
+        String trace = thrown != null && ErrorText.isBug(thrown) ? trace(thrown) : null;
+        if (thrown != null && trace == null) {
+            message += ": " + ErrorText.of(thrown);
+        }
         EventLog events = LibraryLog.events();
         if (events == null) {
             System.err.println(line(level, message, trace));

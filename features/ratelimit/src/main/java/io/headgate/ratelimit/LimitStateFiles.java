@@ -1,6 +1,6 @@
 package io.headgate.ratelimit;
 
-import io.headgate.base.FileErrors;
+import io.headgate.base.ErrorText;
 import io.headgate.base.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,7 +57,7 @@ public final class LimitStateFiles {
         try {
             return Files.exists(file) ? LimitSnapshot.decode(Files.readAllBytes(file)) : null;
         } catch (IOException e) {
-            problems.accept("Could not read " + file + ": " + FileErrors.reason(file, e)
+            problems.accept("Could not read " + file + ": " + ErrorText.of(file, e)
                     + ". Rate limits start without the saved buckets and bans.");
             return null;
         }
@@ -83,7 +83,8 @@ public final class LimitStateFiles {
 
     private void reportOnce(Path file, IOException e) {
         if (!isFailing) {
-            problems.accept("Could not write " + file + " (" + e + "), so a restart will reset buckets and bans."
+            problems.accept("Could not write " + file + " (" + ErrorText.of(file, e)
+                    + "), so a restart will reset buckets and bans."
                     + " Make the directory writable, or choose another with --data.");
         }
         isFailing = true;

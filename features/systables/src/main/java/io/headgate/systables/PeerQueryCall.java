@@ -1,7 +1,7 @@
 package io.headgate.systables;
 
+import io.headgate.base.ErrorText;
 import io.headgate.fleet.secrets.FleetCipher;
-import io.headgate.pki.ConnectionFailure;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -111,9 +111,9 @@ final class PeerQueryCall {
         } catch (SocketTimeoutException _) {
             reply = late();
         } catch (IOException e) {
-            reply = new PeerQueryResult.Silent(node, ConnectionFailure.words(e));
+            reply = new PeerQueryResult.Silent(node, ErrorText.of(e));
         } catch (RuntimeException e) {
-            reply = new PeerQueryResult.Silent(node, "invalid response: " + e);
+            reply = new PeerQueryResult.Silent(node, "invalid response: " + ErrorText.of(e));
         } finally {
             greeted.countDown();
         }

@@ -1,6 +1,7 @@
 package io.headgate.systables;
 
 import io.headgate.base.AddressText;
+import io.headgate.base.ErrorText;
 import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.secrets.FleetCipher;
 import io.headgate.sql.error.SqlException;
@@ -124,7 +125,7 @@ public final class PeerQueryClient {
         try {
             context = tls.context();
         } catch (IOException e) {
-            throw new SqlException(SqlState.CANNOT_CONNECT_NOW, "cannot query other nodes: " + e.getMessage());
+            throw new SqlException(SqlState.CANNOT_CONNECT_NOW, "cannot query other nodes: " + ErrorText.of(e));
         }
         long deadlineNanos = System.nanoTime() + patience.toNanos();
         var room = new AtomicLong(MOST_CHARACTERS);

@@ -1,5 +1,6 @@
 package io.headgate.systables;
 
+import io.headgate.base.ErrorText;
 import io.headgate.fleet.secrets.FleetCipher;
 import io.headgate.sql.spi.SystemTable;
 import java.io.BufferedWriter;
@@ -170,7 +171,7 @@ public final class PeerQueryServer implements AutoCloseable {
             }
         } catch (RuntimeException e) {
             LOG.warn("Could not serve a query from {}", question.by(), e);
-            end = TableRowCodec.problem(e.toString());
+            end = TableRowCodec.problem(ErrorText.of(e));
         }
         out.write(end + "\n");
         out.flush();

@@ -2,7 +2,7 @@ package io.headgate.apiclient;
 
 import io.headgate.apiclient.ApiCredentials.Credential;
 import io.headgate.apiclient.RemoteApiException.Outcome;
-import io.headgate.pki.ConnectionFailure;
+import io.headgate.base.ErrorText;
 import io.headgate.pki.FileReloader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -223,7 +223,7 @@ public final class JsonApiClient implements AutoCloseable {
         try {
             return credentials.current();
         } catch (IOException e) {
-            throw new RemoteApiException(Outcome.REFUSED, 0, String.valueOf(e.getMessage()), Duration.ZERO);
+            throw new RemoteApiException(Outcome.REFUSED, 0, ErrorText.of(e), Duration.ZERO);
         }
     }
 
@@ -280,7 +280,7 @@ public final class JsonApiClient implements AutoCloseable {
                 // A server may reject a client certificate in the handshake instead of with a 401.
                 credentials.discard(credential);
             }
-            throw failure(Outcome.REFUSED, 0, "TLS failed: " + ConnectionFailure.root(e) + route.suffix());
+            throw failure(Outcome.REFUSED, 0, "TLS failed: " + ErrorText.of(e) + route.suffix());
         } catch (IOException e) {
             // At shutdown, an interrupted thread may see the closed client first.
             if (Thread.interrupted()) {
@@ -406,7 +406,7 @@ public final class JsonApiClient implements AutoCloseable {
         return failure(
                 Outcome.UNKNOWN,
                 0,
-                "the connection closed before the response was complete: " + clipped(ConnectionFailure.root(cause))
+                "the connection closed before the response was complete: " + clipped(ErrorText.of(cause))
                         + slot.route().suffix());
     }
 

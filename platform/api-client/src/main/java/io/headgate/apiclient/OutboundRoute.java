@@ -1,7 +1,7 @@
 package io.headgate.apiclient;
 
 import io.headgate.apiclient.HttpCallException.Kind;
-import io.headgate.pki.ConnectionFailure;
+import io.headgate.base.ErrorText;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -90,7 +90,7 @@ record OutboundRoute(@Nullable OutboundProxy proxy, boolean usesJvmProxy) {
         try {
             authorization = proxy == null ? null : proxy.credentials().current().authorization();
         } catch (IOException e) {
-            throw noTunnel("cannot read the password of " + proxy + ": " + e.getMessage());
+            throw noTunnel("cannot read the password of " + proxy + ": " + ErrorText.of(e));
         }
         return authorization == null
                 ? withoutWildcard(request)
@@ -122,7 +122,7 @@ record OutboundRoute(@Nullable OutboundProxy proxy, boolean usesJvmProxy) {
                     ? failure(Kind.OTHER, reason, failure)
                     : noTunnel("cannot connect to " + proxy + ": " + reason);
         }
-        String reason = ConnectionFailure.root(failure);
+        String reason = ErrorText.of(failure);
         if (proxy != null && reason.startsWith(TUNNEL_FAILED)) {
             return noTunnel(proxy + " responded to CONNECT with status " + reason.substring(TUNNEL_FAILED.length()));
         }

@@ -1,9 +1,6 @@
 package io.headgate.base;
 
-import java.io.UncheckedIOException;
-import java.nio.file.FileSystemException;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of the value
  */
 public sealed interface Attempt<T extends @Nullable Object> {
-    /** Marks an unchecked exception whose message is written for operators, and needs no class or stack frame. */
-    interface Explained {}
-
     /** A successful result. */
     record Made<T extends @Nullable Object>(T result) implements Attempt<T> {}
 
@@ -39,42 +33,13 @@ public sealed interface Attempt<T extends @Nullable Object> {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return new Failed<>("interrupted");
+        } catch (OutOfMemoryError e) {
+            return new Failed<>(ErrorText.of(e) + " (the heap of "
+                    + (Runtime.getRuntime().maxMemory() >> 20) + " MiB also holds the active configuration)");
+        } catch (StackOverflowError _) {
+            return new Failed<>("the input is nested too deeply");
         } catch (Throwable thrown) {
-            return new Failed<>(reason(thrown));
+            return new Failed<>(ErrorText.oneLine(ErrorText.of(thrown)));
         }
-    }
-
-    /** Describes a failure in one line. Only an unexpected one gets its class and stack frame. */
-    static String reason(Throwable thrown) {
-        String message = thrown.getMessage();
-        return switch (thrown) {
-            case OutOfMemoryError _ ->
-                "not enough memory: " + message + " (the heap of "
-                        + (Runtime.getRuntime().maxMemory() >> 20) + " MiB also holds the active configuration)";
-            case StackOverflowError _ -> "the input is nested too deeply";
-            case FileSystemException _ -> thrown.toString();
-            // The message of an expected exception already explains the problem.
-            case Exception _ when message != null && isExpected(thrown) -> oneLine(message);
-            default -> oneLine(thrown.toString()) + topFrame(thrown);
-        };
-    }
-
-    private static String oneLine(String text) {
-        return text.lines().map(String::strip).collect(Collectors.joining(" "));
-    }
-
-    /** Returns whether the exception reports a problem with the input or the environment, rather than a bug. */
-    private static boolean isExpected(Throwable thrown) {
-        return (thrown instanceof Exception && !(thrown instanceof RuntimeException))
-                || thrown instanceof IllegalArgumentException
-                || thrown instanceof IllegalStateException
-                || thrown instanceof Explained
-                || thrown instanceof UncheckedIOException;
-    }
-
-    /** Returns the top stack frame, to help locate a bug. */
-    private static String topFrame(Throwable thrown) {
-        StackTraceElement[] trace = thrown.getStackTrace();
-        return trace.length == 0 ? "" : " at " + trace[0];
     }
 }

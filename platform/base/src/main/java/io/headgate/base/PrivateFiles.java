@@ -79,7 +79,7 @@ public final class PrivateFiles {
             }
         } catch (IOException e) {
             Files.deleteIfExists(beside);
-            throw new IOException(owned + ": " + e.getMessage() + ". Run the command as the owner, " + owner + ".", e);
+            throw new IOException(owned + ": " + ErrorText.of(e) + ". Run the command as the owner, " + owner + ".", e);
         }
         DurableFiles.rename(beside, file);
     }
@@ -136,7 +136,10 @@ public final class PrivateFiles {
                         PosixFilePermissions.toString(before));
             }
         } catch (IOException e) {
-            LOG.warn("Could not restrict {} to its owner: {}. Run chmod 700 on it.", directory, e.toString());
+            LOG.warn(
+                    "Could not restrict {} to its owner: {}. Run chmod 700 on it.",
+                    directory,
+                    ErrorText.of(directory, e));
         }
     }
 

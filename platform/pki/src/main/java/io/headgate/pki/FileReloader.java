@@ -1,5 +1,6 @@
 package io.headgate.pki;
 
+import io.headgate.base.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -123,7 +124,7 @@ public final class FileReloader<T> implements Supplier<T>, AutoCloseable {
             problem = null;
             newest = made;
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
-            String why = e.getMessage() == null ? e.toString() : e.getMessage();
+            String why = ErrorText.of(e);
             if (why.equals(problem)) {
                 tell();
             } else {

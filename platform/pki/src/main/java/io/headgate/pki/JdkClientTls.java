@@ -1,5 +1,6 @@
 package io.headgate.pki;
 
+import io.headgate.base.ErrorText;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -27,7 +28,7 @@ public final class JdkClientTls {
         try {
             return build(authorities.certificates(), shown);
         } catch (GeneralSecurityException e) {
-            throw new IOException(authorities.path() + ": " + e.getMessage() + " (expected: PEM certificates)", e);
+            throw new IOException(authorities.path() + ": " + ErrorText.of(e) + " (expected: PEM certificates)", e);
         }
     }
 
@@ -36,7 +37,7 @@ public final class JdkClientTls {
         try {
             return build(authorities, /* shown= */ null);
         } catch (GeneralSecurityException e) {
-            throw new IOException("cannot use the trusted CAs: " + e.getMessage(), e);
+            throw new IOException("cannot use the trusted CAs: " + ErrorText.of(e), e);
         }
     }
 

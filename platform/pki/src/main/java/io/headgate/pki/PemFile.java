@@ -3,6 +3,7 @@ package io.headgate.pki;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
 
+import io.headgate.base.ErrorText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,7 +47,7 @@ public record PemFile(Path path, String text) {
         try {
             return new PemFile(path, text(Files.readAllBytes(path)));
         } catch (IOException e) {
-            throw new IOException(path + " cannot be read: " + e, e);
+            throw new IOException(path + " cannot be read: " + ErrorText.of(path, e), e);
         }
     }
 
@@ -104,7 +105,7 @@ public record PemFile(Path path, String text) {
             }
         } catch (CertificateException | IllegalArgumentException e) {
             throw new IOException(
-                    path + " contains an invalid certificate: " + e.getMessage()
+                    path + " contains an invalid certificate: " + ErrorText.of(e)
                             + " (expected: PEM, BEGIN CERTIFICATE)",
                     e);
         }
@@ -138,7 +139,7 @@ public record PemFile(Path path, String text) {
                 lists.add((X509CRL) factory.generateCRL(new ByteArrayInputStream(text.getBytes(ISO_8859_1))));
             }
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new IOException(path + " contains an invalid CRL: " + e.getMessage() + expected, e);
+            throw new IOException(path + " contains an invalid CRL: " + ErrorText.of(e) + expected, e);
         }
         if (lists.isEmpty()) {
             throw new IOException(path + " contains no CRL" + expected);
@@ -181,7 +182,8 @@ public record PemFile(Path path, String text) {
             return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new IOException(
-                    path + " contains an invalid key: " + e.getMessage() + " (expected: an RSA, EC or Ed25519 key)", e);
+                    path + " contains an invalid key: " + ErrorText.of(e) + " (expected: an RSA, EC or Ed25519 key)",
+                    e);
         }
     }
 

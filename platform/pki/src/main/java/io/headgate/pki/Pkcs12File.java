@@ -3,6 +3,7 @@ package io.headgate.pki;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.headgate.base.ErrorText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -102,7 +103,7 @@ final class Pkcs12File {
     private static String problem(Exception failure, @Nullable PemFile passwordFile) {
         if (!(failure instanceof UnrecoverableKeyException
                 || failure.getCause() instanceof UnrecoverableKeyException)) {
-            String reason = failure.getMessage() == null ? "it is truncated or damaged" : failure.getMessage();
+            String reason = failure.getMessage() == null ? "it is truncated or damaged" : ErrorText.of(failure);
             return " cannot be read as a PKCS #12 archive: " + reason;
         }
         if (passwordFile == null) {

@@ -1,5 +1,6 @@
 package io.headgate.pki;
 
+import io.headgate.base.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,7 +79,7 @@ record SystemTrustStore(List<Path> files, @Nullable String keyStore) {
             return ofStore(keyStore, store);
         } catch (GeneralSecurityException e) {
             throw new IOException(
-                    "cannot read the system's CA certificates from " + keyStore + ": " + e.getMessage(), e);
+                    "cannot read the system's CA certificates from " + keyStore + ": " + ErrorText.of(e), e);
         }
     }
 

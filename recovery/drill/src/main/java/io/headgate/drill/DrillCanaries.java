@@ -2,6 +2,7 @@ package io.headgate.drill;
 
 import io.headgate.base.AddressText;
 import io.headgate.base.Attempt;
+import io.headgate.base.ErrorText;
 import io.headgate.drill.plan.DrillPlan;
 import io.headgate.drill.plan.ProtectedService;
 import io.headgate.drill.report.DrillReport.ServiceReport;
@@ -186,7 +187,7 @@ final class DrillCanaries implements AutoCloseable {
         }
         IOException failure = canary.failure();
         if (failure != null) {
-            return report(service, null, "the canary could not write its log: " + failure.getMessage());
+            return report(service, null, "the canary could not write its log: " + ErrorText.of(failure));
         }
         Attempt<FailoverMeasurement> measured = Attempt.at(() -> {
             CanaryLog log = CanaryLog.read(log(service.name()), begun);

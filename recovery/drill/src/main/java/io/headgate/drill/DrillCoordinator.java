@@ -1,6 +1,7 @@
 package io.headgate.drill;
 
 import io.headgate.base.Attempt;
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.ties.WriterTies;
 import io.headgate.configuration.yaml.ConfigProblem;
@@ -467,7 +468,7 @@ public final class DrillCoordinator {
                         around.told());
                 rehearsal.run();
             } catch (ConfigRejectedException | IOException | IllegalStateException failed) {
-                why = String.valueOf(failed.getMessage());
+                why = ErrorText.of(failed);
             } catch (InterruptedException interrupted) {
                 if (!eviction.hasCome()) {
                     throw interrupted;

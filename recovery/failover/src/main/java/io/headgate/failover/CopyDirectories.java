@@ -1,6 +1,6 @@
 package io.headgate.failover;
 
-import io.headgate.base.FileErrors;
+import io.headgate.base.ErrorText;
 import io.headgate.failover.CommandHost.Script;
 import io.headgate.failover.DataStoreException.Kind;
 import java.io.IOException;
@@ -53,7 +53,7 @@ public record CopyDirectories(String name, Path folder) {
         } catch (IOException e) {
             throw new DataStoreException(
                     Kind.SETUP,
-                    "cannot create a directory for the copy in " + folder + ": " + FileErrors.reason(folder, e)
+                    "cannot create a directory for the copy in " + folder + ": " + ErrorText.of(folder, e)
                             + ". Check that the directory is writable.",
                     e);
         }
@@ -96,7 +96,7 @@ public record CopyDirectories(String name, Path folder) {
         try {
             Files.deleteIfExists(copy);
         } catch (IOException e) {
-            throw new DataStoreException(Kind.FAILED, "cannot remove " + copy + ": " + FileErrors.reason(copy, e), e);
+            throw new DataStoreException(Kind.FAILED, "cannot remove " + copy + ": " + ErrorText.of(copy, e), e);
         }
     }
 
@@ -129,7 +129,7 @@ public record CopyDirectories(String name, Path folder) {
                     .sorted()
                     .toList();
         } catch (IOException e) {
-            throw new DataStoreException(Kind.SETUP, folder + ": " + FileErrors.reason(folder, e), e);
+            throw new DataStoreException(Kind.SETUP, folder + ": " + ErrorText.of(folder, e), e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.headgate.failover;
 
+import io.headgate.base.ErrorText;
 import io.headgate.failover.DataStoreException.Kind;
 import io.headgate.subprocess.ProcessFamily;
 import java.io.IOException;
@@ -106,7 +107,7 @@ public record ExternalProgram(
         try {
             return ProcessFamily.startCommand(builder);
         } catch (IOException e) {
-            throw new DataStoreException(Kind.SETUP, what + " could not be started: " + e.getMessage(), e);
+            throw new DataStoreException(Kind.SETUP, what + " could not be started: " + ErrorText.of(e), e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.headgate.probe;
 
+import io.headgate.base.ErrorText;
 import io.headgate.probe.CanaryLog.Audited;
 import io.headgate.probe.HostResolver.Found;
 import io.headgate.probe.HttpStepRunner.Taken;
@@ -171,7 +172,7 @@ public final class Canary implements AutoCloseable {
                         act(write),
                         act(read)));
             } catch (IOException e) {
-                var unknown = new Act(sinceBeginMillis() - atMillis, String.valueOf(e.getMessage()));
+                var unknown = new Act(sinceBeginMillis() - atMillis, ErrorText.of(e));
                 note(new ProbeResult(name, id, atMillis, "", 0, "", unknown, unknown));
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();

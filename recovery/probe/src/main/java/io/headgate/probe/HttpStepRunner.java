@@ -3,6 +3,7 @@ package io.headgate.probe;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.headgate.base.AddressText;
+import io.headgate.base.ErrorText;
 import io.headgate.probe.HttpStepResult.Outcome;
 import io.headgate.probe.PinnedHttpExchange.Answer;
 import io.headgate.probe.PinnedHttpExchange.Field;
@@ -98,7 +99,7 @@ final class HttpStepRunner {
                 cookies.put(request.url(), Map.of("Set-Cookie", answer.values("Set-Cookie")));
                 judge(step, answer, problems);
             } catch (IOException e) {
-                problems.add(e.getMessage() + " (expected: a response within "
+                problems.add(ErrorText.of(e) + " (expected: a response within "
                         + step.timeout().toMillis() + " ms)");
             }
         }
@@ -132,7 +133,7 @@ final class HttpStepRunner {
                 fields.add(new Field("Cookie", String.join("; ", known)));
             }
         } catch (IOException e) {
-            problems.add("cookies: " + e.getMessage());
+            problems.add("cookies: " + ErrorText.of(e));
         }
         return new Request(step.method(), url, fields, StepTemplate.fill(step.body(), values, escaping(step)));
     }

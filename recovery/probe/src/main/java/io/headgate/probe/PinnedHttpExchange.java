@@ -2,13 +2,13 @@ package io.headgate.probe;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.headgate.base.ErrorText;
 import io.headgate.base.WildcardAddresses;
 import io.headgate.http.BodyFraming;
 import io.headgate.http.ChunkedScanner;
 import io.headgate.http.HeadLimits;
 import io.headgate.http.RequestMethod;
 import io.headgate.http.ResponseHead;
-import io.headgate.pki.ConnectionFailure;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -114,7 +114,7 @@ final class PinnedHttpExchange {
             throw new InterruptedException();
         }
         return leftMillis() > 0
-                ? new IOException(ConnectionFailure.root(e), e)
+                ? new IOException(ErrorText.of(e), e)
                 : new IOException("timed out before the response was complete", e);
     }
 

@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.headgate.base.ErrorText;
 import io.headgate.base.PrivateFiles;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.sandbox.egress.EgressCall;
@@ -105,7 +106,7 @@ public final class Sandbox implements AutoCloseable {
         } catch (IOException | GeneralSecurityException | RuntimeException e) {
             folder.remove();
             List<ReadinessFinding> missing = missing();
-            throw missing.isEmpty() ? new IOException(e.getMessage(), e) : new IOException(told(missing), e);
+            throw missing.isEmpty() ? new IOException(ErrorText.of(e), e) : new IOException(told(missing), e);
         }
     }
 

@@ -2,6 +2,7 @@ package io.headgate.sandbox;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.headgate.base.ErrorText;
 import io.headgate.sandbox.egress.EgressStub;
 import io.headgate.sandbox.model.SandboxDirectory;
 import io.headgate.sandbox.model.UnixAccount;
@@ -115,7 +116,7 @@ final class SandboxInit {
             try {
                 line.complete(String.valueOf(said.readLine()));
             } catch (IOException e) {
-                line.complete(e.toString());
+                line.complete(ErrorText.of(e));
             }
         });
         try {

@@ -2,6 +2,7 @@ package io.headgate.sandbox;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.headgate.base.ErrorText;
 import io.headgate.telemetry.ReadinessFinding;
 import io.headgate.telemetry.ReadinessFinding.Severity;
 import java.io.IOException;
@@ -92,7 +93,7 @@ final class SandboxRequirements {
                 missing.add(judge(exitCode, said));
             }
         } catch (IOException e) {
-            missing.add(finding("no-namespaces", e.toString(), "allow this user to run unshare", ""));
+            missing.add(finding("no-namespaces", ErrorText.of(e), "allow this user to run unshare", ""));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

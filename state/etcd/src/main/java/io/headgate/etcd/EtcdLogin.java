@@ -6,6 +6,7 @@ import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
+import io.headgate.base.ErrorText;
 import io.headgate.etcd.EtcdAuthProto.AuthenticateRequest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -167,7 +168,7 @@ public final class EtcdLogin {
             String previous = accepted;
             if (previous == null || backoff != null) {
                 throw new EtcdAccessDenied(
-                        Status.Code.UNAUTHENTICATED, "cannot log in as " + user + ": " + e.getMessage());
+                        Status.Code.UNAUTHENTICATED, "cannot log in as " + user + ": " + ErrorText.of(e));
             }
             return previous;
         }

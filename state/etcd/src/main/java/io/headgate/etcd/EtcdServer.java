@@ -7,6 +7,7 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.headgate.base.ErrorText;
 import io.headgate.etcd.auth.ClientCertificateNames;
 import io.headgate.etcd.auth.HashingQueue;
 import io.headgate.etcd.auth.PasswordLogin;
@@ -29,7 +30,6 @@ import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -247,8 +247,7 @@ public final class EtcdServer implements AutoCloseable {
             server.start();
         } catch (IOException e) {
             // gRPC wraps the operating system's reason.
-            var failure = new BindException(
-                    Objects.requireNonNullElse(e.getCause(), e).getMessage());
+            var failure = new BindException(ErrorText.of(e));
             failure.initCause(e);
             throw failure;
         }

@@ -10,6 +10,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
+import io.headgate.base.ErrorText;
 import io.headgate.etcd.EtcdProto.DeleteRangeRequest;
 import io.headgate.etcd.EtcdProto.LeaseGrantResponse;
 import io.headgate.etcd.EtcdProto.PutRequest;
@@ -18,7 +19,6 @@ import io.headgate.etcd.EtcdProto.RequestOp;
 import io.headgate.etcd.EtcdProto.ResponseOp;
 import io.headgate.etcd.EtcdProto.StatusRequest;
 import io.headgate.etcd.EtcdProto.TxnRequest;
-import io.headgate.pki.ConnectionFailure;
 import io.headgate.store.Bytes;
 import io.headgate.store.IsolationLevel;
 import io.headgate.store.KeyRange;
@@ -173,7 +173,7 @@ public final class EtcdStore implements Store {
                 /* definite= */ true,
                 "no member of " + target + " responded"
                         + (waited == null ? "" : " within " + waited.toSeconds() + " s")
-                        + (cause == null ? "" : ": " + ConnectionFailure.root(cause)),
+                        + (cause == null ? "" : ": " + ErrorText.of(cause)),
                 cause);
     }
 

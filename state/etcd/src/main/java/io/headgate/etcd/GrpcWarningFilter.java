@@ -1,5 +1,6 @@
 package io.headgate.etcd;
 
+import io.headgate.base.ErrorText;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -49,7 +50,7 @@ final class GrpcWarningFilter implements Filter {
             return false;
         }
         if (warning.getThrown() != null) {
-            warning.setMessage(warning.getMessage() + ": " + warning.getThrown());
+            warning.setMessage(warning.getMessage() + ": " + ErrorText.of(warning.getThrown()));
             warning.setThrown(null);
         }
         return true;

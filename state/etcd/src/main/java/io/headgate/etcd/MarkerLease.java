@@ -1,5 +1,6 @@
 package io.headgate.etcd;
 
+import io.headgate.base.ErrorText;
 import io.headgate.store.Limits;
 import io.headgate.store.RefusedException;
 import io.headgate.store.Unavailable;
@@ -68,7 +69,7 @@ final class MarkerLease {
                     new Unavailable(
                             cause.reason(),
                             /* definite= */ true,
-                            "cannot get a lease for commit markers: " + cause.getMessage(),
+                            "cannot get a lease for commit markers: " + ErrorText.of(cause),
                             cause);
                 case RefusedException cause -> cause;
                 case null, default ->

@@ -1,6 +1,7 @@
 package io.headgate.etcd;
 
 import io.grpc.Status;
+import io.headgate.base.ErrorText;
 import io.headgate.grpcjson.GrpcPortExchange;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -53,7 +54,8 @@ final class MetricsEndpoint implements HttpEndpoint {
             String type = Objects.requireNonNull(source).write(accept, body);
             respond = () -> exchange.answer(HttpResponseStatus.OK, type, Unpooled.wrappedBuffer(body.toByteArray()));
         } catch (IOException | RuntimeException failed) {
-            respond = () -> exchange.refuse(Status.INTERNAL.withDescription("headgate: the scrape failed: " + failed));
+            respond = () -> exchange.refuse(
+                    Status.INTERNAL.withDescription("headgate: the scrape failed: " + ErrorText.of(failed)));
         } finally {
             scrapes.release();
         }

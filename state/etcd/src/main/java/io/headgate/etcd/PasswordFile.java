@@ -1,5 +1,6 @@
 package io.headgate.etcd;
 
+import io.headgate.base.ErrorText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -42,7 +43,7 @@ final class PasswordFile {
         } catch (AccessDeniedException e) {
             throw new IOException("cannot read password file " + file + ": permission denied", e);
         } catch (IOException e) {
-            throw new IOException("cannot read password file " + file + ": " + e.getMessage(), e);
+            throw new IOException("cannot read password file " + file + ": " + ErrorText.of(file, e), e);
         }
         if (bytes.length > MAX_BYTES) {
             throw invalid(file, "is larger than " + MAX_BYTES + " bytes");

@@ -11,6 +11,7 @@ import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.ClientCalls;
+import io.headgate.base.ErrorText;
 import io.headgate.events.EventCommand;
 import io.headgate.events.EventQuery;
 import io.headgate.events.EventStore;
@@ -188,7 +189,7 @@ public final class RemoteEventStore implements EventStore, AutoCloseable {
         }
         boolean isTimeout = status.getCode() == Status.Code.DEADLINE_EXCEEDED;
         Throwable cause = status.getCause();
-        String problem = cause == null ? status.getDescription() : cause.getMessage();
+        String problem = cause == null ? status.getDescription() : ErrorText.of(cause);
         return new Unavailable(
                 isTimeout ? Unavailable.Reason.TIMEOUT : Unavailable.Reason.STOPPED,
                 /* definite= */ !hasLeft,
@@ -207,8 +208,7 @@ public final class RemoteEventStore implements EventStore, AutoCloseable {
                         ? endpoints.get(index).connect()
                         : connection(0).spare();
             } catch (IOException e) {
-                throw new Unavailable(
-                        Unavailable.Reason.STOPPED, /* definite= */ true, String.valueOf(e.getMessage()), e);
+                throw new Unavailable(Unavailable.Reason.STOPPED, /* definite= */ true, ErrorText.of(e), e);
             }
             connections.put(index, connection);
         }

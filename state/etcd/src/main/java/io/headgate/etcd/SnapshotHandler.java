@@ -5,6 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
+import io.headgate.base.ErrorText;
 import io.headgate.etcd.EtcdProto.SnapshotRequest;
 import io.headgate.etcd.EtcdProto.SnapshotResponse;
 import io.headgate.store.BackupWriter;
@@ -54,7 +55,7 @@ final class SnapshotHandler {
     private static Status statusOf(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         return cause instanceof Unavailable unavailable && unavailable.reason() == Unavailable.Reason.DISK
-                ? EtcdError.DISK.exception(String.valueOf(cause.getMessage())).getStatus()
+                ? EtcdError.DISK.exception(ErrorText.of(cause)).getStatus()
                 : UnaryHandler.statusOf(failure);
     }
 

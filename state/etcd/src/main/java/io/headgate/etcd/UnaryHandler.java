@@ -5,6 +5,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.headgate.base.ErrorText;
 import io.headgate.etcd.auth.EtcdCaller;
 import io.headgate.store.ChangeRefused;
 import io.headgate.store.RefusedException;
@@ -110,7 +111,7 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
             case ChangeRefused refused -> Status.FAILED_PRECONDITION.withDescription(refused.getMessage());
             case Unavailable unavailable -> EtcdError.of(unavailable).status();
             case null -> Status.INTERNAL.withDescription("no response");
-            default -> Status.INTERNAL.withDescription(cause.toString()).withCause(cause);
+            default -> Status.INTERNAL.withDescription(ErrorText.of(cause)).withCause(cause);
         };
     }
 }

@@ -34,11 +34,7 @@ class GrpcWarningFilterTest {
             }
             nanos.addAndGet(EtcdLimits.WARNING.toNanos() / 4);
         }
-        assertThat(said)
-                .containsExactly(
-                        "refused: java.lang.IllegalStateException: too large: 0",
-                        "refused: java.lang.IllegalStateException: too large: 4",
-                        "refused: java.lang.IllegalStateException: too large: 8");
+        assertThat(said).containsExactly("refused: too large: 0", "refused: too large: 4", "refused: too large: 8");
         assertThat(rare.isLoggable(new LogRecord(Level.FINE, "detail"))).isTrue();
     }
 

@@ -82,7 +82,7 @@ final class JsonServerCall<Q, R> extends ServerCall<Q, R> implements StreamedRes
             callback.run();
         } catch (RuntimeException failed) {
             LOG.error("{} failed", method.getFullMethodName(), failed);
-            close(Status.INTERNAL.withDescription("headgate: " + failed), new Metadata());
+            close(Status.INTERNAL.withDescription("headgate: internal error: " + failed), new Metadata());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.headgate.pgwire;
 
+import io.headgate.base.ErrorText;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import java.io.IOException;
@@ -135,7 +136,7 @@ public final class PgWireServer implements AutoCloseable {
                 start(client);
             } catch (IOException e) {
                 if (!isClosed) {
-                    LOG.warn("could not accept a SQL connection: {}", e.getMessage());
+                    LOG.warn("could not accept a SQL connection: {}", ErrorText.of(e));
                     // The process may be out of file descriptors.
                     LockSupport.parkNanos(POLL_INTERVAL.toNanos());
                 }

@@ -1,5 +1,6 @@
 package io.headgate.replica;
 
+import io.headgate.base.ErrorText;
 import io.headgate.consensus.Membership;
 import io.headgate.consensus.Payload;
 import io.headgate.log.Checkpoint;
@@ -97,7 +98,7 @@ final class AppliedStateCodec implements AutoCloseable {
             checkFormat(clusterPart.get(0));
             return decode(slot, Keyspace.open(pages, metadata, readers), membership, clusterPart);
         } catch (BufferUnderflowException | CodecException e) {
-            throw new MalformedDataException("malformed metadata in the page file: " + e);
+            throw new MalformedDataException("malformed metadata in the page file: " + ErrorText.of(e));
         }
     }
 
@@ -271,7 +272,7 @@ final class AppliedStateCodec implements AutoCloseable {
             }
             return new AppliedState(format, slot, keyspace, membership, directory, lastBatches);
         } catch (BufferUnderflowException | IllegalArgumentException e) {
-            throw new MalformedDataException("malformed checkpoint state: " + e);
+            throw new MalformedDataException("malformed checkpoint state: " + ErrorText.of(e));
         }
     }
 }

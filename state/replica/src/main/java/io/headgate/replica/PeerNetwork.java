@@ -1,9 +1,9 @@
 package io.headgate.replica;
 
 import io.headgate.base.AddressText;
+import io.headgate.base.ErrorText;
 import io.headgate.base.WildcardAddresses;
 import io.headgate.pki.CertificateHostMatcher;
-import io.headgate.pki.ConnectionFailure;
 import io.headgate.replica.policy.WarningThrottle;
 import io.headgate.replica.protocol.ClusterFormats;
 import io.headgate.replica.protocol.PeerCodec;
@@ -260,9 +260,7 @@ final class PeerNetwork implements AutoCloseable {
     }
 
     private static String describe(Throwable failure) {
-        return failure instanceof ReadTimeoutException
-                ? "timed out waiting for the peer"
-                : ConnectionFailure.words(failure);
+        return failure instanceof ReadTimeoutException ? "timed out waiting for the peer" : ErrorText.of(failure);
     }
 
     /** The outbound connection to one peer, which reconnects automatically. */

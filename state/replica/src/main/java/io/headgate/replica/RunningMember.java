@@ -1,5 +1,6 @@
 package io.headgate.replica;
 
+import io.headgate.base.ErrorText;
 import io.headgate.consensus.Membership;
 import io.headgate.consensus.PaxosStatus;
 import io.headgate.disk.Disk;
@@ -136,7 +137,7 @@ public final class RunningMember implements EventMember, AutoCloseable {
                             member.stop();
                             // The native transport has an exception of its own.
                             started.completeExceptionally(
-                                    new BindException(done.cause().getMessage()).initCause(done.cause()));
+                                    new BindException(ErrorText.of(done.cause())).initCause(done.cause()));
                         }
                     });
                 });
@@ -522,7 +523,7 @@ public final class RunningMember implements EventMember, AutoCloseable {
                 fatal(String.valueOf(e.getMessage()));
             } catch (RuntimeException e) {
                 LOG.error("the member cannot continue", e);
-                fatal("internal error: " + e);
+                fatal(ErrorText.isBug(e) ? "internal error: " + e : ErrorText.of(e));
             } catch (OutOfMemoryError e) {
                 outOfMemory(e);
             }

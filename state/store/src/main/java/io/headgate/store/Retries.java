@@ -71,7 +71,7 @@ public final class Retries {
                 if (!(refused.refusal() instanceof Refusal.Compacted)) {
                     throw refused;
                 }
-                last = refused.toString();
+                last = String.valueOf(refused.getMessage());
                 continue;
             }
             switch (settled(transaction)) {

@@ -324,7 +324,7 @@ public final class Transaction {
             }
             // This attempt was refused. The earlier one may still be on its way into the log.
             whyUnknown = refused;
-            outcome = new CommitOutcome.Unknown(id, refused.toString());
+            outcome = new CommitOutcome.Unknown(id, String.valueOf(refused.getMessage()));
         }
         return outcome;
     }

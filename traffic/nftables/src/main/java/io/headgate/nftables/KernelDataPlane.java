@@ -1,6 +1,7 @@
 package io.headgate.nftables;
 
 import io.headgate.balance.EndpointHealth;
+import io.headgate.base.ErrorText;
 import io.headgate.nftables.NftRuleset.Served;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -256,7 +257,7 @@ public final class KernelDataPlane implements AutoCloseable {
             }
         } catch (IOException failed) {
             throw new UncheckedIOException(
-                    "could not remove the nftables table " + name + ": " + failed.getMessage(), failed);
+                    "could not remove the nftables table " + name + ": " + ErrorText.of(failed), failed);
         }
         installed = NftRuleset.EMPTY;
         listeners = List.of();

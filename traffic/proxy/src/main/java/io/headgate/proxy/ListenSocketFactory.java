@@ -1,6 +1,7 @@
 package io.headgate.proxy;
 
 import io.headgate.base.AddressText;
+import io.headgate.base.ErrorText;
 import io.headgate.handover.BindRetry;
 import io.headgate.handover.InheritedSockets;
 import io.headgate.proxy.io.IoTransport;
@@ -168,7 +169,7 @@ final class ListenSocketFactory {
     private static IOException cannotBind(Listener listener, InetSocketAddress address, Throwable cause) {
         return new IOException(
                 "listeners." + listener.name() + ".bind: "
-                        + AddressText.of(address) + ": " + cause.getMessage()
+                        + AddressText.of(address) + ": " + ErrorText.of(cause)
                         + ". Use an address of this machine and a free port.",
                 cause);
     }
@@ -299,7 +300,8 @@ final class ListenSocketFactory {
             }
         } catch (IOException e) {
             throw new IOException(
-                    messagePrefix + e.getMessage() + ". Use a free path in a directory that Headgate can write to.", e);
+                    messagePrefix + ErrorText.of(e) + ". Use a free path in a directory that Headgate can write to.",
+                    e);
         }
     }
 
@@ -382,7 +384,7 @@ final class ListenSocketFactory {
 
     private static Channel opened(ProxyWorker worker, ChannelFuture future) throws IOException {
         if (!future.awaitUninterruptibly().isSuccess()) {
-            throw new IOException(future.cause().getMessage(), future.cause());
+            throw new IOException(ErrorText.of(future.cause()), future.cause());
         }
         future.channel().pipeline().addLast(new AcceptFailures(worker));
         return future.channel();

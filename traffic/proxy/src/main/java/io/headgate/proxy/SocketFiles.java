@@ -1,5 +1,6 @@
 package io.headgate.proxy;
 
+import io.headgate.base.ErrorText;
 import io.headgate.handover.BindRetry;
 import io.headgate.handover.InheritedSockets;
 import io.headgate.handover.UnixListenSocket;
@@ -50,7 +51,7 @@ final class SocketFiles {
                 try {
                     socket.setMode(file.mode());
                 } catch (IOException e) {
-                    log.warn("cannot set the mode of {}: {}", file.path(), e.toString());
+                    log.warn("cannot set the mode of {}: {}", file.path(), ErrorText.of(e));
                 }
             }
         }
@@ -59,7 +60,7 @@ final class SocketFiles {
             try {
                 UnixListenSocket.removeIfStale(path);
             } catch (IOException e) {
-                log.warn("cannot remove {}: {}", path, e.toString());
+                log.warn("cannot remove {}: {}", path, ErrorText.of(path, e));
             }
         }
         closed.clear();

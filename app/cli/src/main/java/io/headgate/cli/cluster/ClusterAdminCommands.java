@@ -1,6 +1,7 @@
 package io.headgate.cli.cluster;
 
 import io.headgate.base.AddressText;
+import io.headgate.base.ErrorText;
 import io.headgate.cli.CommandError;
 import io.headgate.cli.DurationConverter;
 import io.headgate.cli.ProgressReporter;
@@ -65,7 +66,7 @@ final class ClusterAdminCommands {
             } catch (FileSystemException e) {
                 return CommandError.say(spec, e);
             } catch (IOException e) {
-                return client.failed(String.valueOf(e.getMessage()));
+                return client.failed(ErrorText.of(e));
             }
         }
 

@@ -1,5 +1,6 @@
 package io.headgate.cli.cluster;
 
+import io.headgate.base.ErrorText;
 import io.headgate.cli.CommandError;
 import io.headgate.cli.cluster.check.ClusterCheckCommand;
 import io.headgate.configuration.error.ConfigRejectedException;
@@ -63,7 +64,7 @@ public final class ClusterCommand implements Callable<Integer> {
         } catch (FileSystemException e) {
             return CommandError.say(spec, e);
         } catch (IOException | GeneralSecurityException | EnrolmentRejected | Unavailable e) {
-            return CommandError.say(spec, String.valueOf(e.getMessage()));
+            return CommandError.say(spec, ErrorText.of(e));
         }
     }
 

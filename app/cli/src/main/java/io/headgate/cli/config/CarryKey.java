@@ -1,5 +1,6 @@
 package io.headgate.cli.config;
 
+import io.headgate.base.ErrorText;
 import io.headgate.base.PrivateFiles;
 import io.headgate.base.Sha256;
 import io.headgate.cli.StoreClientOptions;
@@ -52,8 +53,8 @@ final class CarryKey implements Supplier<byte[]> {
             }
             return Files.readAllBytes(file);
         } catch (IOException e) {
-            client.warn(
-                    "unchanged secrets are stored again, because the key that recognises them is unavailable: " + e);
+            client.warn("unchanged secrets are stored again, because the key that recognises them is unavailable: "
+                    + ErrorText.of(e));
             return random;
         }
     }

@@ -1,6 +1,7 @@
 package io.headgate.cli.config;
 
 import io.headgate.apiclient.RemoteApiException;
+import io.headgate.base.ErrorText;
 import io.headgate.cli.CommandError;
 import io.headgate.configuration.model.CidrBlock;
 import io.headgate.importer.source.SourceException;
@@ -195,7 +196,7 @@ final class IngressImport {
                     .sorted()
                     .toList();
         } catch (UncheckedIOException e) {
-            throw new IOException(directory + " cannot be listed: " + e.getCause(), e);
+            throw new IOException(directory + " cannot be listed: " + ErrorText.of(directory, e), e);
         }
     }
 

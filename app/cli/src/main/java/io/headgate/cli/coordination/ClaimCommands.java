@@ -1,5 +1,6 @@
 package io.headgate.cli.coordination;
 
+import io.headgate.base.ErrorText;
 import io.headgate.cli.CommandError;
 import io.headgate.cli.config.CheckCommand;
 import io.headgate.coordination.CoordinationVerdict;
@@ -51,7 +52,7 @@ abstract class ClaimCommands implements Callable<Integer> {
                 }
             }
         } catch (IOException e) {
-            return CommandError.say(spec, file + ": cannot be read: " + e);
+            return CommandError.say(spec, file + ": cannot be read: " + ErrorText.of(file, e));
         }
         if (claims.isEmpty()) {
             return CommandError.say(spec, file + ": no claims (expected: at least one)");

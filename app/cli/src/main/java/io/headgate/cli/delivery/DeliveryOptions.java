@@ -1,5 +1,6 @@
 package io.headgate.cli.delivery;
 
+import io.headgate.base.ErrorText;
 import io.headgate.base.Json;
 import io.headgate.cli.AdminOptions;
 import io.headgate.cli.CommandError;
@@ -61,7 +62,7 @@ final class DeliveryOptions {
         } catch (IOException e) {
             return e instanceof FileSystemException
                     ? CommandError.say(spec, e)
-                    : CommandError.say(spec, String.valueOf(e.getMessage()).split("\n", -1));
+                    : CommandError.say(spec, ErrorText.of(e).split("\n", -1));
         }
         PrintWriter out = spec.commandLine().getOut();
         out.print(

@@ -3,6 +3,7 @@ package io.headgate.cli.dns;
 import static io.headgate.telemetry.TextTable.Column.number;
 import static io.headgate.telemetry.TextTable.Column.text;
 
+import io.headgate.base.ErrorText;
 import io.headgate.base.Json;
 import io.headgate.cli.AdminOptions;
 import io.headgate.cli.CommandError;
@@ -74,7 +75,7 @@ final class DnsDiffCommand implements Callable<Integer> {
             noteMeasuredMaps(answersNow, answersThen);
             return CommandLine.ExitCode.OK;
         } catch (IOException e) {
-            return CommandError.say(spec, String.valueOf(e.getMessage()));
+            return CommandError.say(spec, ErrorText.of(e));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.headgate.cli.dns;
 
+import io.headgate.base.ErrorText;
 import io.headgate.base.Json;
 import io.headgate.cli.AdminClient;
 import io.headgate.cli.AdminOptions;
@@ -67,7 +68,7 @@ final class DnsReportOptions {
             out.flush();
             return CommandLine.ExitCode.OK;
         } catch (IOException | IllegalArgumentException e) {
-            return CommandError.say(spec, String.valueOf(e.getMessage()));
+            return CommandError.say(spec, ErrorText.of(e));
         }
     }
 

@@ -4,6 +4,7 @@ import static io.headgate.telemetry.TextTable.Column.number;
 import static io.headgate.telemetry.TextTable.Column.text;
 
 import io.headgate.base.DurableFiles;
+import io.headgate.base.ErrorText;
 import io.headgate.base.Json;
 import io.headgate.cli.AdminOptions;
 import io.headgate.cli.CommandError;
@@ -104,7 +105,7 @@ final class DnsSolveCommand implements Callable<Integer> {
             print(DnsMapSolution.of(plan, before), target);
             return CommandLine.ExitCode.OK;
         } catch (IOException | IllegalArgumentException e) {
-            return CommandError.say(spec, String.valueOf(e.getMessage()));
+            return CommandError.say(spec, ErrorText.of(e));
         }
     }
 

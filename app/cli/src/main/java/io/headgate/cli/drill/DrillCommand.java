@@ -1,6 +1,6 @@
 package io.headgate.cli.drill;
 
-import io.headgate.base.FileErrors;
+import io.headgate.base.ErrorText;
 import io.headgate.cli.CommandError;
 import io.headgate.cli.StoreClientOptions;
 import io.headgate.configuration.error.ConfigRejectedException;
@@ -179,7 +179,7 @@ public final class DrillCommand implements Runnable {
                 return work.with(store);
             }
         } catch (IOException e) {
-            return client.failed("Cannot open the journal in " + journal + ": " + FileErrors.reason(journal, e)
+            return client.failed("Cannot open the journal in " + journal + ": " + ErrorText.of(journal, e)
                     + ". If another drill uses that directory, choose a different one with --folder.");
         } catch (Unavailable | IllegalStateException failed) {
             return client.failed(String.valueOf(failed.getMessage()));

@@ -1,6 +1,7 @@
 package io.headgate.cli.drill;
 
 import io.headgate.base.DurableFiles;
+import io.headgate.base.ErrorText;
 import io.headgate.cli.ConfigCommit;
 import io.headgate.cli.StoreClientOptions;
 import io.headgate.configuration.error.ConfigRejectedException;
@@ -86,7 +87,7 @@ final class DrillConsole {
         } catch (ConfigRejectedException refused) {
             return client.failed(refused.reasons().toArray(String[]::new));
         } catch (IOException e) {
-            return client.failed(String.valueOf(e.getMessage()));
+            return client.failed(ErrorText.of(e));
         }
     }
 

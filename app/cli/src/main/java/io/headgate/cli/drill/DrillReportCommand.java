@@ -1,6 +1,7 @@
 package io.headgate.cli.drill;
 
 import io.headgate.base.DurableFiles;
+import io.headgate.base.ErrorText;
 import io.headgate.cli.StoreClientOptions;
 import io.headgate.drill.report.DrillPage;
 import io.headgate.drill.report.DrillReport;
@@ -48,7 +49,7 @@ final class DrillReportCommand implements Callable<Integer> {
                             page, DrillPage.html(report.get(), DrillConsole.history(drills, report.get())));
                 }
             } catch (IOException e) {
-                return client.failed(e.toString());
+                return client.failed(ErrorText.of(e));
             }
             client.print(DrillText.report(report.get()), report.get());
             return CommandLine.ExitCode.OK;

@@ -2,6 +2,7 @@ package io.headgate.cli.limit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.headgate.base.ErrorText;
 import io.headgate.cli.DurationConverter;
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.ratelimit.control.LimitResults;
@@ -74,7 +75,7 @@ final class LimitKeyCommands {
                 }
                 return new String(input, UTF_8).lines().toList();
             } catch (IOException e) {
-                throw new ParameterException(spec.commandLine(), "cannot read standard input: " + e.getMessage(), e);
+                throw new ParameterException(spec.commandLine(), "cannot read standard input: " + ErrorText.of(e), e);
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.headgate.cli.node;
 
+import io.headgate.base.ErrorText;
 import io.headgate.cli.CommandError;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -106,7 +107,7 @@ public final class CertsCommand implements Callable<Integer> {
             spec.commandLine().getOut().flush();
             return CommandLine.ExitCode.OK;
         } catch (IOException | GeneralSecurityException e) {
-            return CommandError.say(spec, String.valueOf(e.getMessage()));
+            return CommandError.say(spec, ErrorText.of(e));
         }
     }
 }

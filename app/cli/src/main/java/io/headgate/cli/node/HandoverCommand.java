@@ -2,6 +2,7 @@ package io.headgate.cli.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.headgate.base.ErrorText;
 import io.headgate.cli.CommandError;
 import io.headgate.process.HandoverRequestListener;
 import io.headgate.process.HandoverSocket;
@@ -66,7 +67,7 @@ public final class HandoverCommand implements Callable<Integer> {
                 return CommandError.say(spec, "process " + process + " exited before the handover was complete");
             }
         } catch (IOException e) {
-            return CommandError.say(spec, String.valueOf(e.getMessage()));
+            return CommandError.say(spec, ErrorText.of(e));
         }
     }
 
@@ -81,7 +82,7 @@ public final class HandoverCommand implements Callable<Integer> {
             return SocketChannel.open(UnixDomainSocketAddress.of(desk));
         } catch (IOException e) {
             throw new IOException(
-                    "cannot reach process " + process + " at " + desk + ": " + e.getMessage()
+                    "cannot reach process " + process + " at " + desk + ": " + ErrorText.of(e)
                             + ". The process must be a headgate run or store serve that is ready. A witness has no"
                             + " handover; restart it instead.",
                     e);

@@ -1,5 +1,6 @@
 package io.headgate.cli.node;
 
+import io.headgate.base.ErrorText;
 import io.headgate.cli.CommandError;
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
@@ -47,7 +48,7 @@ final class L4PlanCommand implements Callable<Integer> {
                     spec.commandLine().getOut().flush();
                     yield CommandLine.ExitCode.OK;
                 } catch (IOException | IllegalArgumentException e) {
-                    yield CommandError.say(spec, String.valueOf(e.getMessage()));
+                    yield CommandError.say(spec, ErrorText.of(e));
                 }
             }
             case ConfigResult.Invalid(var problems) ->

@@ -1,5 +1,6 @@
 package io.headgate.cli.node;
 
+import io.headgate.base.ErrorText;
 import io.headgate.base.PrivateFiles;
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.cli.CommandError;
@@ -187,7 +188,7 @@ public final class RunCommand {
         try {
             kubernetes = isController ? new KubernetesOptions.Reader(spec).settings() : null;
         } catch (IOException e) {
-            return CommandError.say(spec, "cannot access Kubernetes: " + e.getMessage());
+            return CommandError.say(spec, "cannot access Kubernetes: " + ErrorText.of(e));
         }
         var settings = new NodeRuntime.Settings(
                 file,
@@ -232,7 +233,7 @@ public final class RunCommand {
                     ? keepStore(settings.file(), own, member, end)
                     : new NodeRuntime(settings, own, member, orders, end, manager, events).run();
         } catch (IOException e) {
-            events.publish(NodeEvent.Kind.PROBLEM, e.getMessage() == null ? e.toString() : e.getMessage());
+            events.publish(NodeEvent.Kind.PROBLEM, ErrorText.of(e));
             return CommandLine.ExitCode.SOFTWARE;
         }
     }

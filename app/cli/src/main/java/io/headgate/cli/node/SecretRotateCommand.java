@@ -1,5 +1,6 @@
 package io.headgate.cli.node;
 
+import io.headgate.base.ErrorText;
 import io.headgate.cli.ConfigCommit;
 import io.headgate.cli.DurationConverter;
 import io.headgate.cli.StoreClientOptions;
@@ -111,7 +112,7 @@ final class SecretRotateCommand implements Callable<Integer> {
         } catch (ConfigRejectedException refused) {
             return client.failed(refused.reasons().toArray(String[]::new));
         } catch (IOException e) {
-            return client.failed(String.valueOf(e.getMessage()));
+            return client.failed(ErrorText.of(e));
         }
     }
 

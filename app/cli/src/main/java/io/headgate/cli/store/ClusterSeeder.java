@@ -1,6 +1,6 @@
 package io.headgate.cli.store;
 
-import io.headgate.base.FileErrors;
+import io.headgate.base.ErrorText;
 import io.headgate.cli.ProgressReporter;
 import io.headgate.component.config.MemberConfig;
 import io.headgate.component.config.NodeFile;
@@ -146,9 +146,9 @@ final class ClusterSeeder {
                     filled.add(path);
                     lines.add(write(restore, source, member.getKey(), path, work));
                 } catch (IOException e) {
-                    throw new IOException(path + ": " + FileErrors.reason(path, e), e);
+                    throw new IOException(path + ": " + ErrorText.of(path, e), e);
                 } catch (UncheckedIOException | Unavailable e) {
-                    throw new IOException(path + ": " + e.getMessage(), e);
+                    throw new IOException(path + ": " + ErrorText.of(path, e), e);
                 }
             }
             isComplete = true;

@@ -1,6 +1,6 @@
 package io.headgate.cli.store;
 
-import io.headgate.base.FileErrors;
+import io.headgate.base.ErrorText;
 import io.headgate.cli.ProgressReporter;
 import io.headgate.cli.StoreClientOptions;
 import io.headgate.etcd.EtcdMethods;
@@ -86,7 +86,7 @@ final class StoreBackupCommand implements Callable<Integer> {
             }
             return exitCode;
         } catch (IOException e) {
-            return client.failed("cannot reach the event store in " + directory + ": " + e.getMessage()
+            return client.failed("cannot reach the event store in " + directory + ": " + ErrorText.of(directory, e)
                     + ". Check that the node is running, and run this command as its user.");
         }
     }
@@ -106,7 +106,7 @@ final class StoreBackupCommand implements Callable<Integer> {
         } catch (BackupException e) {
             return client.failed(file + ":" + e.offset() + ": " + e.getMessage() + "; no backup was made");
         } catch (IOException e) {
-            return client.failed(file + ": " + FileErrors.reason(file, e) + "; no backup was made");
+            return client.failed(file + ": " + ErrorText.of(file, e) + "; no backup was made");
         }
     }
 

@@ -1,6 +1,6 @@
 package io.headgate.cli.store;
 
-import io.headgate.base.FileErrors;
+import io.headgate.base.ErrorText;
 import io.headgate.cli.ProgressReporter;
 import io.headgate.cli.StoreClientOptions;
 import io.headgate.etcd.EtcdMethods;
@@ -99,7 +99,7 @@ final class StoreExportCommand implements Callable<Integer> {
         } catch (BackupException e) {
             return client.failed(source + ":" + e.offset() + ": " + e.getMessage() + NOTHING_WRITTEN);
         } catch (IOException e) {
-            return client.failed(file + ": " + FileErrors.reason(file, e) + NOTHING_WRITTEN);
+            return client.failed(file + ": " + ErrorText.of(file, e) + NOTHING_WRITTEN);
         }
         print(result);
         return CommandLine.ExitCode.OK;

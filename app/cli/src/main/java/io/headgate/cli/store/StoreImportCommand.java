@@ -1,6 +1,6 @@
 package io.headgate.cli.store;
 
-import io.headgate.base.FileErrors;
+import io.headgate.base.ErrorText;
 import io.headgate.base.Sha256;
 import io.headgate.cli.CommandError;
 import io.headgate.cli.ProgressReporter;
@@ -70,7 +70,7 @@ final class StoreImportCommand implements Callable<Integer> {
         } catch (EtcdSnapshotException e) {
             return CommandError.say(spec, e.in(file) + "; nothing was written");
         } catch (IOException e) {
-            return CommandError.say(spec, FileErrors.describe(e) + "; nothing was written");
+            return CommandError.say(spec, ErrorText.of(e) + "; nothing was written");
         }
     }
 

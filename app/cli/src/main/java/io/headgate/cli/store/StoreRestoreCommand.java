@@ -1,6 +1,6 @@
 package io.headgate.cli.store;
 
-import io.headgate.base.FileErrors;
+import io.headgate.base.ErrorText;
 import io.headgate.cli.CommandError;
 import io.headgate.cli.ProgressReporter;
 import io.headgate.etcd.snapshot.EtcdSnapshot;
@@ -51,7 +51,7 @@ final class StoreRestoreCommand implements Callable<Integer> {
         } catch (BackupException e) {
             return CommandError.say(spec, file + ":" + e.offset() + ": " + e.getMessage() + "; nothing was restored");
         } catch (IOException e) {
-            return CommandError.say(spec, FileErrors.describe(e) + "; nothing was restored");
+            return CommandError.say(spec, ErrorText.of(e) + "; nothing was restored");
         }
     }
 

@@ -1,7 +1,7 @@
 package io.headgate.cli.store;
 
 import com.google.protobuf.ByteString;
-import io.headgate.base.FileErrors;
+import io.headgate.base.ErrorText;
 import io.headgate.cli.CommandError;
 import io.headgate.cli.ProgressReporter;
 import io.headgate.log.LogFormatException;
@@ -23,7 +23,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -79,9 +78,9 @@ final class StoreSalvageCommand implements Callable<Integer> {
         } catch (LogFormatException | BackupException e) {
             return CommandError.say(spec, directory + ": " + e.getMessage() + NOTHING_WRITTEN);
         } catch (UncheckedIOException e) {
-            return CommandError.say(spec, FileErrors.describe(Objects.requireNonNull(e.getCause())) + NOTHING_WRITTEN);
+            return CommandError.say(spec, ErrorText.of(e) + NOTHING_WRITTEN);
         } catch (IOException e) {
-            return CommandError.say(spec, FileErrors.describe(e) + NOTHING_WRITTEN);
+            return CommandError.say(spec, ErrorText.of(e) + NOTHING_WRITTEN);
         }
         say(file + (losses == 0 ? ": complete backup, " : ": PARTIAL backup, ") + Files.size(file) + " bytes, revision "
                 + backup.header().revision() + ", sha256 " + backup.digest());

@@ -1,5 +1,6 @@
 package io.headgate.cli.store;
 
+import io.headgate.base.ErrorText;
 import io.headgate.cli.CommandSpecs;
 import io.headgate.cli.StoreLoginOptions;
 import io.headgate.cli.StoreTlsOptions;
@@ -236,7 +237,7 @@ final class StoreServeCommand {
     private static int failed(PrintWriter err, Exception failure) {
         Throwable cause = failure.getCause();
         Throwable why = failure instanceof UncheckedIOException && cause != null ? cause : failure;
-        return failed(err, why.getMessage() == null ? why.toString() : why.getMessage());
+        return failed(err, ErrorText.of(why));
     }
 
     private static int failed(PrintWriter err, String why) {

@@ -1,5 +1,6 @@
 package io.headgate.cli.store;
 
+import io.headgate.base.ErrorText;
 import io.headgate.cli.StoreClientOptions;
 import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.TxnRequest;
@@ -73,7 +74,7 @@ final class StoreTxnCommand implements Callable<Integer> {
         } catch (TxnScript.Malformed e) {
             throw new ParameterException(spec.commandLine(), "standard input: " + e.getMessage(), e);
         } catch (IOException e) {
-            throw new ParameterException(spec.commandLine(), "standard input: " + e, e);
+            throw new ParameterException(spec.commandLine(), "standard input: " + ErrorText.of(e), e);
         }
         return script.request();
     }

@@ -1,5 +1,6 @@
 package io.headgate.cli.store;
 
+import io.headgate.base.ErrorText;
 import io.headgate.cli.CommandError;
 import io.headgate.cli.ProgressReporter;
 import io.headgate.log.LogFormatException;
@@ -80,8 +81,8 @@ final class StoreVerifyCommand implements Callable<Integer> {
         } catch (LogFormatException e) {
             return CommandError.say(spec, path + ": " + e.getMessage());
         } catch (UncheckedIOException e) {
-            Throwable cause = e.getCause();
-            return CommandError.say(spec, String.valueOf((cause == null ? e : cause).getMessage()));
+
+            return CommandError.say(spec, ErrorText.of(e));
         }
     }
 

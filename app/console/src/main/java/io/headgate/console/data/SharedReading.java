@@ -1,6 +1,7 @@
 package io.headgate.console.data;
 
 import io.headgate.admin.AdminServer.Refused;
+import io.headgate.base.ErrorText;
 import io.headgate.store.AbortedException;
 import io.headgate.store.RefusedException;
 import io.headgate.store.Unavailable;
@@ -92,7 +93,7 @@ final class SharedReading<T> {
         } catch (Unavailable e) {
             failure = "The store is unavailable: " + e.getMessage();
         } catch (IOException | Refused | AbortedException | RefusedException e) {
-            failure = String.valueOf(e.getMessage());
+            failure = ErrorText.of(e);
         } catch (RuntimeException e) {
             log.warn("console: cannot read {}", source, e);
         } finally {

@@ -2,6 +2,7 @@ package io.headgate.console.data;
 
 import io.grpc.StatusRuntimeException;
 import io.headgate.base.Attempt;
+import io.headgate.base.ErrorText;
 import io.headgate.etcd.EtcdConnection;
 import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.Member;
@@ -135,7 +136,7 @@ public record StoreSurvey(
             } catch (StatusRuntimeException e) {
                 problem = StoreText.reason(e.getStatus());
             } catch (IOException e) {
-                problem = String.valueOf(e.getMessage());
+                problem = ErrorText.of(e);
             }
         }
         return new MemberStatus(name, String.join(", ", member.getClientURLsList()), null, problem);

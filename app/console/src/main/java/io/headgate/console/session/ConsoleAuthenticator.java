@@ -8,6 +8,7 @@ import io.headgate.admin.AdminServer.Refused;
 import io.headgate.auth.oidc.OidcSignIn;
 import io.headgate.auth.spi.AuthServices;
 import io.headgate.base.AddressText;
+import io.headgate.base.ErrorText;
 import io.headgate.base.Json;
 import io.headgate.configuration.auth.OidcConfig;
 import io.headgate.configuration.auth.ProviderTrust;
@@ -106,7 +107,7 @@ public final class ConsoleAuthenticator implements AutoCloseable {
         try {
             return provider(singleSignOn(config)).signIn.start(callback(exchange, config));
         } catch (IOException e) {
-            throw new Refused(503, String.valueOf(e.getMessage()), List.of());
+            throw new Refused(503, ErrorText.of(e), List.of());
         }
     }
 
@@ -122,7 +123,7 @@ public final class ConsoleAuthenticator implements AutoCloseable {
         try {
             user = current.signIn.finish(callback(exchange, config), secret, query);
         } catch (IOException e) {
-            throw deny(exchange, String.valueOf(e.getMessage()));
+            throw deny(exchange, ErrorText.of(e));
         }
         if (user.name().isEmpty()) {
             throw deny(exchange, "the provider sent no claim " + current.config.userClaim() + " to name the user");

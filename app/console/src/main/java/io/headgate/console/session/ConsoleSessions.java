@@ -1,7 +1,7 @@
 package io.headgate.console.session;
 
 import io.headgate.base.DurableFiles;
-import io.headgate.base.FileErrors;
+import io.headgate.base.ErrorText;
 import io.headgate.base.Json;
 import io.headgate.configuration.model.AdminConfig;
 import io.headgate.configuration.model.AdminRole;
@@ -84,7 +84,7 @@ public final class ConsoleSessions {
         } catch (NoSuchFileException _) {
             // There has been no sign-in yet.
         } catch (IOException | JacksonException e) {
-            log.warn("console: cannot read {}, so users have to sign in again: {}", file, FileErrors.reason(file, e));
+            log.warn("console: cannot read {}, so users have to sign in again: {}", file, ErrorText.of(file, e));
         }
     }
 
@@ -142,7 +142,10 @@ public final class ConsoleSessions {
             Files.createDirectories(Objects.requireNonNull(file.getParent()));
             DurableFiles.replaceTarget(file, Json.line(new Saved(Saved.VERSION, List.copyOf(sessions.values()))));
         } catch (IOException e) {
-            log.warn("console: cannot write {}, so a restart undoes this sign-in or sign-out: {}", file, e.toString());
+            log.warn(
+                    "console: cannot write {}, so a restart undoes this sign-in or sign-out: {}",
+                    file,
+                    ErrorText.of(file, e));
         }
     }
 }

@@ -4,7 +4,7 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import io.headgate.base.FileErrors;
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.model.AccessLogConfig.Destination;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -59,14 +59,14 @@ final class FileLogOutput implements LogOutput {
             }
         } catch (IOException e) {
             throw new NoDirectoryException(
-                    "cannot create the directory " + directory + ": " + FileErrors.reason(directory, e), e);
+                    "cannot create the directory " + directory + ": " + ErrorText.of(directory, e), e);
         }
         try {
             return file.isConfined()
                     ? Files.newOutputStream(path, CREATE, APPEND, WRITE, LinkOption.NOFOLLOW_LINKS)
                     : Files.newOutputStream(path, CREATE, APPEND, WRITE);
         } catch (IOException e) {
-            throw new IOException("cannot open " + path + " for appending: " + FileErrors.reason(path, e), e);
+            throw new IOException("cannot open " + path + " for appending: " + ErrorText.of(path, e), e);
         }
     }
 

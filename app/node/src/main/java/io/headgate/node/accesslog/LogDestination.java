@@ -1,6 +1,6 @@
 package io.headgate.node.accesslog;
 
-import io.headgate.base.Attempt;
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.model.AccessLogConfig.Destination;
 import io.headgate.node.status.AccessLogDestinationRow;
 import io.headgate.proxy.accesslog.AccessLog;
@@ -95,8 +95,7 @@ public final class LogDestination implements AccessLog {
         try {
             opened.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
-            throw new IOException(
-                    e.getCause() == null ? e.toString() : e.getCause().getMessage(), e);
+            throw new IOException(ErrorText.of(e), e);
         } catch (TimeoutException _) {
             opened.complete(null);
             LOG.warn("access log: opening {} is blocked; lines are buffered, and dropped if the buffer fills up", name);
@@ -214,7 +213,7 @@ public final class LogDestination implements AccessLog {
         } catch (IOException | RuntimeException e) {
             boolean rejects = !(e instanceof FileLogOutput.NoDirectoryException) && opened.completeExceptionally(e);
             if (!rejects) {
-                drop(0, Attempt.reason(e));
+                drop(0, ErrorText.of(e));
                 opened.complete(null);
             }
         }
@@ -228,7 +227,7 @@ public final class LogDestination implements AccessLog {
                 at = output.write(lines, at, lines.length);
             }
         } catch (IOException | RuntimeException | LinkageError e) {
-            failure = Attempt.reason(e);
+            failure = ErrorText.of(e);
             throw e;
         } finally {
             int lost = count(lines, at);

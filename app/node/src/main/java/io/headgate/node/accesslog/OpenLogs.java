@@ -1,5 +1,6 @@
 package io.headgate.node.accesslog;
 
+import io.headgate.base.ErrorText;
 import io.headgate.base.HostName;
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.component.NodeComponent.Change;
@@ -104,7 +105,7 @@ public final class OpenLogs {
                 Objects.requireNonNull(next.get(log.destination())).awaitOpen(deadlineNanos);
             } catch (IOException e) {
                 closeInactive(next);
-                throw new IOException(log.source() + " " + log.key() + ".path: " + e.getMessage(), e);
+                throw new IOException(log.source() + " " + log.key() + ".path: " + ErrorText.of(e), e);
             }
         }
         return next;

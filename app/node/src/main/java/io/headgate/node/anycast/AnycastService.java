@@ -4,7 +4,7 @@ import static io.headgate.telemetry.EventLog.fields;
 import static java.util.Map.entry;
 
 import io.headgate.base.AddressText;
-import io.headgate.base.Attempt;
+import io.headgate.base.ErrorText;
 import io.headgate.base.task.SupervisedTask;
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.configuration.anycast.AnycastConfig;
@@ -155,10 +155,8 @@ final class AnycastService implements AutoCloseable {
             sender.send(link, announce, RipPackets.REACHABLE);
         } catch (IOException e) {
             // A withdrawal that fails is not repeated, because the route expires.
-            String problem = "cannot send from UDP port " + link.node().getPort() + ": " + Attempt.reason(e)
-                    + (String.valueOf(e.getMessage()).contains("Permission denied")
-                            ? ". The node needs CAP_NET_BIND_SERVICE."
-                            : "");
+            String problem = "cannot send from UDP port " + link.node().getPort() + ": " + ErrorText.of(e)
+                    + (ErrorText.of(e).contains("Permission denied") ? ". The node needs CAP_NET_BIND_SERVICE." : "");
             announce.forEach(address -> withheld.put(address, problem));
         }
     }

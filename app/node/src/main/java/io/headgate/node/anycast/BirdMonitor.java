@@ -1,6 +1,6 @@
 package io.headgate.node.anycast;
 
-import io.headgate.base.Attempt;
+import io.headgate.base.ErrorText;
 import io.headgate.node.anycast.BirdClient.BirdRoute;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -41,7 +41,7 @@ final class BirdMonitor {
                 found.put(address, new Export(isAnnounced, route.peers().size(), problem(route, isAnnounced)));
             });
         } catch (IOException e) {
-            String problem = "BIRD cannot be queried at " + socket + ": " + Attempt.reason(e);
+            String problem = "BIRD cannot be queried at " + socket + ": " + ErrorText.of(e);
             for (InetAddress address : addresses) {
                 boolean isAnnounced = announced.contains(address);
                 found.put(address, new Export(isAnnounced, 0, isAnnounced ? problem : null));

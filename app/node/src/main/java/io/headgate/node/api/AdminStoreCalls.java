@@ -3,6 +3,7 @@ package io.headgate.node.api;
 import io.headgate.admin.AdminServer.Answer;
 import io.headgate.admin.AdminServer.Refused;
 import io.headgate.admin.AdminServer.Request;
+import io.headgate.base.ErrorText;
 import io.headgate.component.NodeContext;
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.fleet.store.StoreAddress;
@@ -63,7 +64,7 @@ final class AdminStoreCalls {
             String advice = " (the change may have been applied; check " + outcomePath + ")";
             throw new Refused(503, unavailable.getMessage() + (unavailable.definite() ? "" : advice), List.of());
         } catch (AbortedException | RefusedException | IOException failed) {
-            throw new Refused(503, String.valueOf(failed.getMessage()), List.of());
+            throw new Refused(503, ErrorText.of(failed), List.of());
         }
     }
 }

@@ -5,6 +5,7 @@ import static java.util.Map.entry;
 
 import io.headgate.admin.AdminRoute;
 import io.headgate.admin.AdminServer;
+import io.headgate.base.ErrorText;
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.component.NodeComponent;
 import io.headgate.component.StatusRows;
@@ -260,7 +261,7 @@ public final class DnsNode implements NodeComponent {
             if (current == null) {
                 serving.close();
             }
-            throw new IOException("dns.bind: " + e.getMessage(), e);
+            throw new IOException("dns.bind: " + ErrorText.of(e), e);
         }
     }
 

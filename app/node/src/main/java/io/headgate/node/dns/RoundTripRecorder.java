@@ -2,7 +2,7 @@ package io.headgate.node.dns;
 
 import io.headgate.base.Backoff;
 import io.headgate.base.DurableFiles;
-import io.headgate.base.FileErrors;
+import io.headgate.base.ErrorText;
 import io.headgate.base.task.SupervisedTask;
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.dns.map.RoundTripCollector;
@@ -75,7 +75,7 @@ public final class RoundTripRecorder implements RoundTripObserver, AutoCloseable
             LOG.warn(
                     "cannot load the round-trip file {}: {}; starting with no measurements",
                     file,
-                    FileErrors.reason(file, e));
+                    ErrorText.of(file, e));
         }
     }
 
@@ -128,7 +128,7 @@ public final class RoundTripRecorder implements RoundTripObserver, AutoCloseable
             // Closing interrupts a write, which is then repeated.
             if (!isFailing && !Thread.currentThread().isInterrupted()) {
                 isFailing = true;
-                LOG.warn("cannot write the round-trip file {}: {}; retrying every minute", file, e.toString());
+                LOG.warn("cannot write the round-trip file {}: {}; retrying every minute", file, ErrorText.of(file, e));
             }
             throw e;
         }

@@ -2,6 +2,7 @@ package io.headgate.node.kernel;
 
 import io.headgate.balance.BalancerPlan;
 import io.headgate.balance.EndpointHealth;
+import io.headgate.base.ErrorText;
 import io.headgate.component.NodeComponent;
 import io.headgate.component.StatusRows;
 import io.headgate.configuration.model.Configuration;
@@ -158,7 +159,7 @@ public final class KernelListeners implements NodeComponent {
         } catch (IOException failed) {
             events.publish(
                     NodeEvent.Kind.PROBLEM,
-                    "could not update the nftables rules for changed endpoints; retrying: " + failed.getMessage());
+                    "could not update the nftables rules for changed endpoints; retrying: " + ErrorText.of(failed));
         }
     }
 
@@ -180,7 +181,7 @@ public final class KernelListeners implements NodeComponent {
         } catch (IOException failed) {
             log.warn(
                     "could not replace the nftables rules of the previous process, which remain" + " active: {}",
-                    failed.getMessage());
+                    ErrorText.of(failed));
         }
     }
 
@@ -210,7 +211,7 @@ public final class KernelListeners implements NodeComponent {
                 throw refused;
             }
             // All that was asked for is to remove what a killed process may have left.
-            log.warn("could not remove nftables rules that an earlier run may have left: {}", refused.getMessage());
+            log.warn("could not remove nftables rules that an earlier run may have left: {}", ErrorText.of(refused));
         }
         configured = next;
         health = known;
@@ -312,7 +313,7 @@ public final class KernelListeners implements NodeComponent {
             events.publish(
                     NodeEvent.Kind.PROBLEM,
                     "could not drain the kernel listeners, which accept new connections until the" + " process exits: "
-                            + failed.getMessage());
+                            + ErrorText.of(failed));
             return true;
         }
     }

@@ -5,6 +5,7 @@ import static java.util.Map.entry;
 
 import io.headgate.admin.AdminCertificate;
 import io.headgate.admin.DenialThrottle;
+import io.headgate.base.ErrorText;
 import io.headgate.base.task.SupervisedTask;
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.component.NodeComponent;
@@ -216,7 +217,7 @@ public final class SqlListener implements NodeComponent {
             return socket;
         } catch (IOException e) {
             socket.close();
-            throw new IOException("sql.bind: " + BoundAddresses.shown(address) + ": " + e.getMessage(), e);
+            throw new IOException("sql.bind: " + BoundAddresses.shown(address) + ": " + ErrorText.of(e), e);
         }
     }
 

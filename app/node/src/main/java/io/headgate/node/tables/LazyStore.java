@@ -1,5 +1,6 @@
 package io.headgate.node.tables;
 
+import io.headgate.base.ErrorText;
 import io.headgate.component.config.EmbeddedMember;
 import io.headgate.fleet.store.StoreAddress;
 import io.headgate.member.StoreConnectionSettings;
@@ -98,8 +99,7 @@ final class LazyStore implements Store {
             try {
                 open = client.connect(timeout);
             } catch (IOException e) {
-                throw new Unavailable(
-                        Unavailable.Reason.STOPPED, /* definite= */ true, String.valueOf(e.getMessage()), e);
+                throw new Unavailable(Unavailable.Reason.STOPPED, /* definite= */ true, ErrorText.of(e), e);
             }
             remote = open;
         }

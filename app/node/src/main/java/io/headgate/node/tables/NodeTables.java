@@ -1,5 +1,6 @@
 package io.headgate.node.tables;
 
+import io.headgate.base.ErrorText;
 import io.headgate.base.HostName;
 import io.headgate.component.NodeComponent;
 import io.headgate.component.NodeContext;
@@ -353,7 +354,7 @@ public final class NodeTables implements NodeComponent {
         } catch (IOException e) {
             events.publish(
                     NodeEvent.Kind.PROBLEM,
-                    "node.gossip: cannot listen on " + BoundAddresses.shown(address) + ": " + e.getMessage()
+                    "node.gossip: cannot listen on " + BoundAddresses.shown(address) + ": " + ErrorText.of(e)
                             + ". The port must also be free for TCP. SQL queries on other nodes will not include"
                             + " this node's rows.");
         }

@@ -1,5 +1,6 @@
 package io.headgate.node.warmup;
 
+import io.headgate.base.ErrorText;
 import io.headgate.process.ThreadPriorities;
 import io.headgate.proxy.io.IoTransport;
 import java.io.IOException;
@@ -76,14 +77,14 @@ public final class WarmUp {
             worker = Thread.ofPlatform().daemon().name("warm-up").start(work);
         } catch (OutOfMemoryError e) {
             // The process has reached its limit of threads.
-            return new Outcome.Failed(e.toString());
+            return new Outcome.Failed(ErrorText.of(e));
         }
         try {
             return work.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException _) {
             return new Outcome.TimedOut();
         } catch (ExecutionException e) {
-            return new Outcome.Failed(String.valueOf(e.getCause()));
+            return new Outcome.Failed(ErrorText.of(e));
         } finally {
             worker.interrupt();
             var _ = worker.join(CLOSE_TIMEOUT);

@@ -1,5 +1,6 @@
 package io.headgate.node.warmup;
 
+import io.headgate.base.ErrorText;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.slf4j.Logger;
@@ -22,7 +23,7 @@ final class WarmUpResources implements AutoCloseable {
             try {
                 open.pop().close();
             } catch (Exception e) {
-                LOG.warn("could not close a part of the warm-up: {}", e.toString());
+                LOG.warn("could not close a part of the warm-up: {}", ErrorText.of(e));
             }
         }
     }

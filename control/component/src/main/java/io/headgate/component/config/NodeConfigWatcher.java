@@ -4,6 +4,7 @@ import static io.headgate.telemetry.EventLog.fields;
 import static java.util.Map.entry;
 
 import io.headgate.admin.AdminEndpoint;
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.ReloadListener;
 import io.headgate.configuration.file.AllowedDirectories;
 import io.headgate.configuration.file.ExposurePolicy;
@@ -133,7 +134,7 @@ public final class NodeConfigWatcher {
             try {
                 endpoint.become(next.admin());
             } catch (IOException e) {
-                refusals.refused(List.of(String.valueOf(e.getMessage())), revision);
+                refusals.refused(List.of(ErrorText.of(e)), revision);
                 return false;
             }
         }

@@ -1,6 +1,7 @@
 package io.headgate.component.config;
 
 import io.headgate.admin.CertificateExpiry;
+import io.headgate.base.ErrorText;
 import io.headgate.base.HostName;
 import io.headgate.configuration.anycast.AnycastConfig;
 import io.headgate.configuration.file.AllowedDirectories;
@@ -320,7 +321,7 @@ public record NodeFile(
             try {
                 return SealingKeys.read(file);
             } catch (IOException e) {
-                return value.error(Kind.FILE, String.valueOf(e.getMessage()));
+                return value.error(Kind.FILE, ErrorText.of(e));
             }
         }
 
@@ -412,7 +413,7 @@ public record NodeFile(
                 login.checkFile();
             } catch (IOException e) {
                 // Only a warning: a node serves without the store, and reads the file again at each login.
-                section.warn("password-file", String.valueOf(e.getMessage()));
+                section.warn("password-file", ErrorText.of(e));
             }
             return login;
         }

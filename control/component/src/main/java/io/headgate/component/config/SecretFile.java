@@ -2,6 +2,7 @@ package io.headgate.component.config;
 
 import io.headgate.balance.CookieSecret;
 import io.headgate.base.Attempt;
+import io.headgate.base.ErrorText;
 import io.headgate.base.Json;
 import io.headgate.base.PrivateFiles;
 import io.headgate.configuration.compile.PersistenceSecretSource;
@@ -113,7 +114,7 @@ public final class SecretFile implements PersistenceSecretSource {
             known = now.forCookies();
             changed.accept(now);
         } catch (IOException e) {
-            LOG.warn("{}; keeping the current secret for persistence cookies", e.getMessage());
+            LOG.warn("{}; keeping the current secret for persistence cookies", ErrorText.of(e));
         }
     }
 

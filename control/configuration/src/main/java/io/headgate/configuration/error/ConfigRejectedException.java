@@ -1,13 +1,12 @@
 package io.headgate.configuration.error;
 
-import io.headgate.base.Attempt;
 import java.io.Serial;
 import java.util.List;
 
 /**
  * Thrown when a change to the shared configuration is rejected, with the reasons. The change was definitely not made.
  */
-public final class ConfigRejectedException extends RuntimeException implements Attempt.Explained {
+public final class ConfigRejectedException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;
 

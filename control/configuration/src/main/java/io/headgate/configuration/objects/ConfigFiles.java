@@ -1,5 +1,6 @@
 package io.headgate.configuration.objects;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.read.ConfigCache;
 import io.headgate.configuration.read.ReferencedFiles;
@@ -127,7 +128,7 @@ public record ConfigFiles(SortedMap<ConfigObjectId, Member> objects, Path folder
 
     private static ConfigRejectedException unreadable(Path path, IOException e) {
         return new ConfigRejectedException(
-                List.of(path + ": " + e + " (expected: a YAML file, or a directory of them)"));
+                List.of(path + ": " + ErrorText.of(path, e) + " (expected: a YAML file, or a directory of them)"));
     }
 
     /** Looks for the files that the configuration names. They may be on the nodes only. */

@@ -1,5 +1,6 @@
 package io.headgate.configuration.read;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.file.FileStamp;
 import io.headgate.configuration.file.StableFiles;
 import io.headgate.dns.zone.ZoneFile;
@@ -35,7 +36,12 @@ record DiskZoneFile(Path path, ReferencedFiles files, StableFiles seen, boolean 
         if (Files.exists(path) && !Files.isRegularFile(path)) {
             throw new FileNotFoundException(path + " is not a regular file");
         }
-        return Files.newInputStream(path);
+        try {
+            return Files.newInputStream(path);
+        } catch (IOException e) {
+            // The parser quotes the message.
+            throw new IOException(ErrorText.of(path, e), e);
+        }
     }
 
     /** Names are relative to the file that has them, as those of its own folder go with it. */

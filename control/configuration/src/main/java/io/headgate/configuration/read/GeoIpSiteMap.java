@@ -6,6 +6,7 @@ import com.maxmind.db.InvalidNetworkException;
 import com.maxmind.db.MaxMindDbCreator;
 import com.maxmind.db.MaxMindDbParameter;
 import com.maxmind.db.Reader;
+import io.headgate.base.ErrorText;
 import io.headgate.dns.steering.SiteMap;
 import io.headgate.dns.wire.IpAddress;
 import io.headgate.dns.wire.IpPrefix;
@@ -130,7 +131,7 @@ record GeoIpSiteMap(Map<String, List<String>> countries, Map<String, List<String
             }
         } catch (InvalidNetworkException | RuntimeException e) {
             // The library has one of its own for each way in which a file can be something else.
-            throw new IOException(e.getMessage(), e);
+            throw new IOException(ErrorText.of(e), e);
         }
         if (hasAreas && known.isEmpty()) {
             throw new IOException("it has no country or continent codes");

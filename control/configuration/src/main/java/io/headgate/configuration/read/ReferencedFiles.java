@@ -1,5 +1,6 @@
 package io.headgate.configuration.read;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.file.AllowedDirectories;
 import io.headgate.configuration.file.CarriedFiles;
 import io.headgate.configuration.file.CarriedFiles.Lookup;
@@ -257,7 +258,7 @@ public record ReferencedFiles(
             try {
                 return CertifiedKey.read(certPath, keyPath);
             } catch (IOException e) {
-                return cert.error(Kind.FILE, String.valueOf(e.getMessage()));
+                return cert.error(Kind.FILE, ErrorText.of(e));
             }
         }
         List<X509Certificate> chain = read(certPath, cert, PemFile::certificates);
@@ -282,7 +283,7 @@ public record ReferencedFiles(
         try {
             return part.of(PemFile.read(path));
         } catch (IOException e) {
-            return value.error(Kind.FILE, String.valueOf(e.getMessage()));
+            return value.error(Kind.FILE, ErrorText.of(e));
         }
     }
 
@@ -528,7 +529,7 @@ public record ReferencedFiles(
             }
             return Files.readAllBytes(path);
         } catch (IOException e) {
-            return value.error(Kind.FILE, path + " cannot be read: " + e);
+            return value.error(Kind.FILE, path + " cannot be read: " + ErrorText.of(path, e));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.headgate.configuration.read;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.file.StableFiles;
 import io.headgate.configuration.read.ConfigCache.Compiled;
 import io.headgate.configuration.read.ConfigCache.Sources;
@@ -55,7 +56,7 @@ final class ZoneFileLoader {
             try {
                 outcome = ZoneFile.read(sources.apex(), text, sources.records(), hosts);
             } catch (IOException e) {
-                return file.error(Kind.FILE, path + " cannot be read: " + e);
+                return file.error(Kind.FILE, path + " cannot be read: " + ErrorText.of(path, e));
             }
             if (seen.areSame(files.opening())) {
                 return compiled(outcome, seen);

@@ -1,5 +1,6 @@
 package io.headgate.configuration.yaml;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.configuration.yaml.YamlNode.Member;
@@ -139,7 +140,7 @@ public final class YamlReader {
         } catch (NoSuchFileException _) {
             unreadable(name, "no such file", problems);
         } catch (IOException e) {
-            unreadable(name, "cannot read the file: " + e, problems);
+            unreadable(name, "cannot read the file: " + ErrorText.of(file, e), problems);
         }
         return null;
     }
@@ -195,7 +196,7 @@ public final class YamlReader {
         } catch (ReaderException _) {
             refuseUnprintable(file, text, problems);
         } catch (YamlEngineException e) {
-            problems.error(Kind.SYNTAX, SourcePosition.wholeFile(file), "", "invalid YAML: " + e.getMessage());
+            problems.error(Kind.SYNTAX, SourcePosition.wholeFile(file), "", "invalid YAML: " + ErrorText.of(e));
         }
         return null;
     }

@@ -135,7 +135,7 @@ class ZoneFilesTest {
         assertThat(problems())
                 .containsExactly(
                         "FOLDER/front.yaml:5:26 dns.zones.example.com.file: FOLDER/zones/gone cannot be read:"
-                                + " java.nio.file.NoSuchFileException: FOLDER/zones/gone",
+                                + " No such file or directory",
                         "FOLDER/front.yaml:5:38 dns.zones.example.com.name-servers: cannot be combined with file."
                                 + " Put the NS records in the zone file.",
                         "FOLDER/front.yaml:5:58 dns.zones.example.com.soa: cannot be combined with file."

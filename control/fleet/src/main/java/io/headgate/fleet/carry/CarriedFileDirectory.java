@@ -2,6 +2,7 @@ package io.headgate.fleet.carry;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.headgate.base.ErrorText;
 import io.headgate.base.PrivateFiles;
 import io.headgate.configuration.file.CarriedFiles;
 import io.headgate.configuration.file.ExposureGuard;
@@ -131,7 +132,8 @@ public final class CarriedFileDirectory implements CarriedFiles {
             PrivateFiles.replace(version.path, content);
             return new Lookup.CarriedAt(version.path);
         } catch (IOException e) {
-            return new Lookup.Forbidden(name + " cannot be unpacked into " + directory + ": " + e);
+            return new Lookup.Forbidden(
+                    name + " cannot be unpacked into " + directory + ": " + ErrorText.of(directory, e));
         }
     }
 

@@ -2,6 +2,7 @@ package io.headgate.fleet.carry;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.file.CarriedFiles;
 import io.headgate.configuration.file.ExposureGuard;
@@ -230,7 +231,7 @@ public final class FileCollector implements CarriedFiles {
             }
             return Files.readAllBytes(path);
         } catch (IOException e) {
-            throw rejected(name + " cannot be read: " + e);
+            throw rejected(name + " cannot be read: " + ErrorText.of(e));
         }
     }
 

@@ -6,6 +6,7 @@ import static java.util.Map.entry;
 import io.headgate.balance.EndpointHealth;
 import io.headgate.base.AddressText;
 import io.headgate.base.Backoff;
+import io.headgate.base.ErrorText;
 import io.headgate.base.task.SupervisedTask;
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.configuration.read.BoundAddresses;
@@ -107,7 +108,7 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
             socket = new DatagramSocket(bind);
         } catch (IOException e) {
             throw new IOException(
-                    "node.gossip: cannot bind " + BoundAddresses.shown(bind) + ": " + e.getMessage()
+                    "node.gossip: cannot bind " + BoundAddresses.shown(bind) + ": " + ErrorText.of(e)
                             + ". Use an address of this machine and a free UDP port.",
                     e);
         }

@@ -1,6 +1,7 @@
 package io.headgate.fleet.membership;
 
 import io.headgate.base.Attempt;
+import io.headgate.base.ErrorText;
 import io.headgate.base.Json;
 import io.headgate.base.PrivateFiles;
 import io.headgate.telemetry.EventLog;
@@ -59,7 +60,7 @@ final class StateFile<T> {
             if (!isFailing) {
                 events.publish(
                         NodeEvent.Kind.PROBLEM,
-                        "could not save " + file + ": " + e
+                        "could not save " + file + ": " + ErrorText.of(file, e)
                                 + ". After a restart without the store, the node may send clients to the wrong site.");
             }
             isFailing = true;

@@ -1,6 +1,6 @@
 package io.headgate.fleet.store;
 
-import io.headgate.base.Attempt;
+import io.headgate.base.ErrorText;
 import io.headgate.store.Event;
 import io.headgate.store.Store;
 import io.headgate.store.Subscription;
@@ -88,7 +88,7 @@ public final class StoreWatches {
             try (subscription) {
                 reason = deliver();
             } catch (Throwable failure) {
-                reason = Attempt.reason(failure);
+                reason = ErrorText.of(failure);
             } finally {
                 end.complete(reason);
             }

@@ -3,7 +3,7 @@ package io.headgate.member.backup;
 import static io.headgate.telemetry.EventLog.fields;
 import static java.util.Map.entry;
 
-import io.headgate.base.FileErrors;
+import io.headgate.base.ErrorText;
 import io.headgate.base.Sha256;
 import io.headgate.base.task.SupervisedTask;
 import io.headgate.base.task.TaskSupervisor;
@@ -26,7 +26,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -163,7 +162,7 @@ public final class ScheduledBackups implements AutoCloseable {
             if (task.isClosed()) {
                 return; // The next process reports it.
             }
-            String error = FileErrors.describe(e);
+            String error = ErrorText.of(e);
             schedule = schedule.failed(clock.instant(), error);
             report(error, upload.output());
         }
@@ -177,7 +176,7 @@ public final class ScheduledBackups implements AutoCloseable {
         try {
             directory.rotate(name, destination.keep());
         } catch (IOException e) {
-            String error = "cannot delete an old backup: " + FileErrors.describe(e);
+            String error = "cannot delete an old backup: " + ErrorText.of(e);
             schedule = schedule.withError(error);
             report(error, /* output= */ "");
         }
@@ -226,7 +225,7 @@ public final class ScheduledBackups implements AutoCloseable {
         try {
             return pending.get(SNAPSHOT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException e) {
-            throw new IOException(FileErrors.describe(Objects.requireNonNullElse(e.getCause(), e)), e);
+            throw new IOException(ErrorText.of(e), e);
         } catch (TimeoutException e) {
             var _ = pending.thenAccept(BackupWriter::close);
             throw new IOException("the member did not provide its state in time", e);
@@ -260,8 +259,7 @@ public final class ScheduledBackups implements AutoCloseable {
         } catch (IOException e) {
             events.publish(
                     NodeEvent.Kind.PROBLEM,
-                    "cannot save the backup schedule, so a restart may cause an early backup: "
-                            + FileErrors.describe(e));
+                    "cannot save the backup schedule, so a restart may cause an early backup: " + ErrorText.of(e));
         }
     }
 

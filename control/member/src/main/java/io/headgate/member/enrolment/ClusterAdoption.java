@@ -1,5 +1,6 @@
 package io.headgate.member.enrolment;
 
+import io.headgate.base.ErrorText;
 import io.headgate.member.enrolment.EnrolmentCall.Grant;
 import io.headgate.pki.CertificateIssuer;
 import io.headgate.pki.CertifiedKey;
@@ -95,7 +96,7 @@ public final class ClusterAdoption {
                         .names());
             } catch (IOException e) {
                 throw new EnrolmentRejected("the member " + member.name() + " does not run with its new certificate ("
-                        + e.getMessage() + "). Restart it.");
+                        + ErrorText.of(e) + "). Restart it.");
             }
         }
         if (!clients.isEmpty()) {

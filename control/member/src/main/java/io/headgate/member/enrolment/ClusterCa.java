@@ -1,5 +1,6 @@
 package io.headgate.member.enrolment;
 
+import io.headgate.base.ErrorText;
 import io.headgate.base.Sha256;
 import io.headgate.configuration.tls.ClientAuthReader;
 import io.headgate.pki.CertificateIssuer;
@@ -147,7 +148,7 @@ record ClusterCa(String id, String certificate, String crossCertificate, SortedM
         try {
             return new PemFile(Path.of("the cluster's certificate"), pem).certificates();
         } catch (IOException e) {
-            throw new IllegalArgumentException(e.getMessage(), e);
+            throw new IllegalArgumentException(ErrorText.of(e), e);
         }
     }
 }

@@ -3,12 +3,12 @@ package io.headgate.member.enrolment;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.headgate.base.AddressText;
+import io.headgate.base.ErrorText;
 import io.headgate.base.Json;
 import io.headgate.etcd.ClientGate;
 import io.headgate.member.enrolment.EnrolmentCall.Greeting;
 import io.headgate.pki.CertificateText;
 import io.headgate.pki.CertifiedKey;
-import io.headgate.pki.ConnectionFailure;
 import io.headgate.pki.JdkClientTls;
 import io.headgate.pki.PemFile;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
@@ -89,7 +89,7 @@ public final class EnrolmentClient {
                     .call(List.of(endpoint), new EnrolmentCall.Hello());
         } catch (IOException e) {
             throw new IOException(
-                    e.getMessage() + ". Name the client port of a running member of a cluster that"
+                    ErrorText.of(e) + ". Name the client port of a running member of a cluster that"
                             + " headgate cluster init created, or adopted before its last restart; etcd has no join.",
                     e);
         }
@@ -118,7 +118,7 @@ public final class EnrolmentClient {
                 failures.add(endpoint + ": the server closed the connection");
                 refusing.add(endpoint);
             } catch (IOException e) {
-                failures.add(endpoint + ": " + ConnectionFailure.words(e));
+                failures.add(endpoint + ": " + ErrorText.of(e));
                 if (!(e instanceof SocketTimeoutException
                         || e instanceof ConnectException
                         || e instanceof NoRouteToHostException)) {
@@ -196,7 +196,7 @@ public final class EnrolmentClient {
             socket.connect(new InetSocketAddress(InetAddress.ofLiteral(address), port), CONNECT_MILLIS);
             return null;
         } catch (IOException e) {
-            return AddressText.withPort(address, port) + " (" + ConnectionFailure.words(e) + ")";
+            return AddressText.withPort(address, port) + " (" + ErrorText.of(e) + ")";
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.headgate.member.enrolment;
 
+import io.headgate.base.ErrorText;
 import io.headgate.base.Json;
 import io.headgate.store.Bytes;
 import io.headgate.store.IsolationLevel;
@@ -74,7 +75,7 @@ final class EnrolmentRepository {
             try {
                 after = update.apply(before);
             } catch (GeneralSecurityException e) {
-                throw EnrolmentRejected.here("cannot use the CA's key: " + e);
+                throw EnrolmentRejected.here("cannot use the CA's key: " + ErrorText.of(e));
             }
             Map<String, Object> old = entries(before);
             entries(after).forEach((key, value) -> {

@@ -3,6 +3,7 @@ package io.headgate.member.enrolment;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.headgate.base.AddressText;
+import io.headgate.base.ErrorText;
 import io.headgate.base.Json;
 import io.headgate.base.task.SupervisedTask;
 import io.headgate.base.task.TaskSupervisor;
@@ -94,7 +95,7 @@ public final class EnrolmentService implements ClientGate, AutoCloseable {
             try {
                 var _ = EnrolmentClient.of(credentials).call(others, new EnrolmentCall.Renew());
             } catch (IOException | EnrolmentRejected e) {
-                if (ClusterAuthority.REMOVED.equals(e.getMessage())) {
+                if (ClusterAuthority.REMOVED.equals(ErrorText.of(e))) {
                     removed.complete(null);
                 }
             }
@@ -162,11 +163,10 @@ public final class EnrolmentService implements ClientGate, AutoCloseable {
         } catch (EnrolmentRejected e) {
             return (e.isFinal() ? "rejected\n" : "unavailable\n") + e.getMessage();
         } catch (Unavailable | AbortedException | RefusedException | GeneralSecurityException e) {
-            return "unavailable\n" + e.getMessage();
-        } catch (RuntimeException e) {
+            return "unavailable\n" + ErrorText.of(e);
+        } catch (RuntimeException _) {
             // Not logged, because any client can cause it.
-            return "unavailable\nthe request is malformed, or failed with "
-                    + e.getClass().getSimpleName();
+            return "unavailable\nthe request is malformed, or the member failed to process it";
         }
     }
 

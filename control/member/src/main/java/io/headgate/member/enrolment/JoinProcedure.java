@@ -1,6 +1,7 @@
 package io.headgate.member.enrolment;
 
 import io.headgate.base.AddressText;
+import io.headgate.base.ErrorText;
 import io.headgate.member.enrolment.EnrolmentCall.Greeting;
 import io.headgate.member.enrolment.EnrolmentCall.SealingNeed;
 import io.headgate.pki.CertifiedKey;
@@ -112,7 +113,7 @@ public final class JoinProcedure {
                 // This proves the certificate, and the member admits it from then on.
                 var _ = EnrolmentClient.of(credentials).call(List.of(member), new EnrolmentCall.Renew());
             } catch (IOException e) {
-                warnings.accept("a member has not confirmed the new certificate: " + e.getMessage());
+                warnings.accept("a member has not confirmed the new certificate: " + ErrorText.of(e));
             }
         }
     }
@@ -130,7 +131,7 @@ public final class JoinProcedure {
         try {
             greeting = client.call(contact, new EnrolmentCall.Hello());
         } catch (IOException e) {
-            throw new IOException(e.getMessage() + ". Use the address that headgate cluster token create prints.", e);
+            throw new IOException(ErrorText.of(e) + ". Use the address that headgate cluster token create prints.", e);
         }
         Optional<String> tooOld = RunningMember.cannotJoin(greeting.format());
         // Only the store's members read its format.
@@ -149,7 +150,7 @@ public final class JoinProcedure {
             return new ServerSocket(port, /* backlog= */ 0, InetAddress.ofLiteral(address));
         } catch (IOException e) {
             throw new IOException(
-                    "cannot listen on " + AddressText.withPort(address, port) + ": " + e.getMessage()
+                    "cannot listen on " + AddressText.withPort(address, port) + ": " + ErrorText.of(e)
                             + ". Check --address and --ports.",
                     e);
         }
@@ -178,7 +179,7 @@ public final class JoinProcedure {
         } catch (IOException e) {
             // It may be catching up, or have been adopted without a restart.
             warnings.accept(
-                    "the connections from the member " + member.name() + " were not checked: " + e.getMessage());
+                    "the connections from the member " + member.name() + " were not checked: " + ErrorText.of(e));
             return false;
         }
         if (!failures.isEmpty()) {

@@ -1,6 +1,6 @@
 package io.headgate.member.enrolment;
 
-import io.headgate.pki.ConnectionFailure;
+import io.headgate.base.ErrorText;
 import io.headgate.store.Bytes;
 import io.headgate.store.ChangeRefused;
 import io.headgate.store.Command;
@@ -140,7 +140,7 @@ final class MachineAccounts {
                                 ? TOO_MANY
                                 : String.valueOf(refused.getMessage()));
             }
-            throw EnrolmentRejected.here("the store did not make the change: " + ConnectionFailure.root(e));
+            throw EnrolmentRejected.here("the store did not make the change: " + ErrorText.of(e));
         } catch (TimeoutException _) {
             throw EnrolmentRejected.here("the store did not respond. Check that it has a quorum, and try again.");
         } catch (InterruptedException _) {

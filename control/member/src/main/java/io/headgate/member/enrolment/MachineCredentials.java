@@ -2,6 +2,7 @@ package io.headgate.member.enrolment;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.headgate.base.ErrorText;
 import io.headgate.base.PrivateFiles;
 import io.headgate.member.enrolment.EnrolmentCall.Grant;
 import io.headgate.pki.CertificateIssuer;
@@ -85,7 +86,7 @@ public record MachineCredentials(Path directory) {
                         "headgate machine", List.of("localhost"), Instant.now(), Duration.ofDays(1));
                 write(key(), made.keyPem() + made.certificatesPem());
             } catch (GeneralSecurityException e) {
-                throw new IOException("cannot generate a key: " + e.getMessage(), e);
+                throw new IOException("cannot generate a key: " + ErrorText.of(e), e);
             }
         }
         return EnrolledMachine.text(CertifiedKey.read(key(), null).leaf().getPublicKey());
@@ -98,7 +99,7 @@ public record MachineCredentials(Path directory) {
                 String certificate = CertifiedKey.read(key(), null).certificatesPem();
                 install(new Grant(certificate, certificate, List.of(self.endpoint()), /* sealingKeys= */ null));
             } catch (GeneralSecurityException e) {
-                throw new IOException(key() + ": " + e.getMessage(), e);
+                throw new IOException(key() + ": " + ErrorText.of(e), e);
             }
         }
     }
@@ -110,7 +111,7 @@ public record MachineCredentials(Path directory) {
                 byte[] keys = SealedBox.open(PemFile.read(key()).privateKey(), grant.sealingKeys(), SEALING_CONTEXT);
                 PrivateFiles.replaceFor(directory, sealingKeys(), keys);
             } catch (GeneralSecurityException e) {
-                throw new IOException("cannot decrypt the sealing keys that the member sent: " + e, e);
+                throw new IOException("cannot decrypt the sealing keys that the member sent: " + ErrorText.of(e), e);
             }
         }
         write(authorities(), grant.authorities());

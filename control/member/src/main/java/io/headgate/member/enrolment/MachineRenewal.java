@@ -1,5 +1,6 @@
 package io.headgate.member.enrolment;
 
+import io.headgate.base.ErrorText;
 import io.headgate.base.task.SupervisedTask;
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.member.enrolment.EnrolmentCall.Grant;
@@ -70,7 +71,7 @@ public final class MachineRenewal implements SupervisedTask.Step {
                 renewNow(credentials);
             }
         } catch (IOException e) {
-            LOG.debug("The certificate was not renewed: {}", e.getMessage());
+            LOG.debug("The certificate was not renewed: {}", ErrorText.of(e));
         }
     }
 
@@ -107,7 +108,7 @@ public final class MachineRenewal implements SupervisedTask.Step {
             if (isRejected ? !wasRejected : isUrgent && !hasWarned) {
                 hasWarned = true;
                 wasRejected |= isRejected;
-                LOG.warn("Cannot renew this machine's certificate: {}", e.getMessage());
+                LOG.warn("Cannot renew this machine's certificate: {}", ErrorText.of(e));
             }
             return interval(current).dividedBy(4);
         }

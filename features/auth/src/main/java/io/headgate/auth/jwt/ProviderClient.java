@@ -5,6 +5,7 @@ import io.headgate.apiclient.BlockingHttpClient.Request;
 import io.headgate.apiclient.BlockingHttpClient.Response;
 import io.headgate.apiclient.HttpCallException;
 import io.headgate.apiclient.OutboundProxySource;
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.tls.HttpUrls;
 import io.headgate.pki.JdkClientTls;
 import io.headgate.pki.TrustedCas;
@@ -111,7 +112,7 @@ public final class ProviderClient {
             if (e instanceof HttpCallException failure && failure.kind() == HttpCallException.Kind.TOO_LARGE) {
                 throw new ResponseTooLargeException(url);
             }
-            throw new IOException(url + ": " + DisplayText.text(String.valueOf(e.getMessage())), e);
+            throw new IOException(url + ": " + DisplayText.text(ErrorText.of(e)), e);
         }
     }
 }

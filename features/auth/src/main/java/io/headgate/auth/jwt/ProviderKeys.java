@@ -4,6 +4,7 @@ import com.nimbusds.jose.util.JSONObjectUtils;
 import io.headgate.apiclient.BlockingHttpClient;
 import io.headgate.auth.spi.AuthServices;
 import io.headgate.base.Backoff;
+import io.headgate.base.ErrorText;
 import io.headgate.base.task.SupervisedTask;
 import io.headgate.configuration.tls.HttpUrls;
 import io.headgate.telemetry.DisplayText;
@@ -162,7 +163,7 @@ public final class ProviderKeys implements AutoCloseable {
             // An empty set counts, because it is how a provider withdraws its last key.
             problem = fetched.isEmpty() ? url + " has no usable signing key, so all tokens are rejected" : null;
         } catch (IOException e) {
-            problem = "cannot fetch the provider's keys: " + e.getMessage() + ". "
+            problem = "cannot fetch the provider's keys: " + ErrorText.of(e) + ". "
                     + (keys == null ? "Nobody can authenticate until that works." : "The last keys stay in use.");
         }
     }

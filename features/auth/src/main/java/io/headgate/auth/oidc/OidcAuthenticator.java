@@ -9,6 +9,7 @@ import io.headgate.auth.spi.AuthDecision;
 import io.headgate.auth.spi.AuthServices;
 import io.headgate.auth.spi.Authenticator;
 import io.headgate.auth.spi.ClaimUses;
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.auth.OidcConfig;
 import io.headgate.fleet.store.StoreAddress;
 import io.headgate.http.HeaderId;
@@ -57,7 +58,7 @@ public final class OidcAuthenticator implements Authenticator {
         try {
             cipher = new SessionCipher(config, services.secrets().secrets());
         } catch (IOException e) {
-            throw new UncheckedIOException(e.getMessage(), e);
+            throw new UncheckedIOException(ErrorText.of(e), e);
         }
         clock = services.clock();
         logins = new BlockingCalls(services.tasks().executor("oidc-login"), OidcLimits.PROVIDER_CALLS);

@@ -26,6 +26,7 @@ import io.headgate.auth.jwt.TokenVerifier;
 import io.headgate.auth.spi.AuthServices;
 import io.headgate.auth.spi.ProblemThrottle;
 import io.headgate.auth.spi.ThrottledEvents;
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.auth.OidcConfig;
 import io.headgate.proxy.filter.AuthenticatedUser;
 import java.io.IOException;
@@ -94,7 +95,7 @@ final class OidcProvider implements AutoCloseable {
         try {
             return document == null ? null : ProviderMetadata.of(document);
         } catch (IOException e) {
-            report(String.valueOf(e.getMessage()));
+            report(ErrorText.of(e));
             return null;
         }
     }
@@ -138,7 +139,7 @@ final class OidcProvider implements AutoCloseable {
         } catch (ResponseTooLargeException e) {
             return tooLarge("cannot complete a login: " + e.getMessage());
         } catch (IOException e) {
-            report("cannot complete a login: " + e.getMessage());
+            report("cannot complete a login: " + ErrorText.of(e));
             return TokenResult.FAILED;
         }
     }
@@ -166,7 +167,7 @@ final class OidcProvider implements AutoCloseable {
         } catch (ResponseTooLargeException e) {
             return tooLarge("cannot refresh a session: " + e.getMessage());
         } catch (IOException e) {
-            report("cannot refresh a session: " + e.getMessage());
+            report("cannot refresh a session: " + ErrorText.of(e));
             // If only the keys or the user's claims are unavailable, the previous refresh token has been used up.
             return tokens == null
                     ? TokenResult.FAILED
@@ -210,7 +211,7 @@ final class OidcProvider implements AutoCloseable {
             }
             return true;
         } catch (IOException e) {
-            report("cannot revoke a refresh token: " + e.getMessage());
+            report("cannot revoke a refresh token: " + ErrorText.of(e));
             return false;
         }
     }

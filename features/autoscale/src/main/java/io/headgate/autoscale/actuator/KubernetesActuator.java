@@ -9,6 +9,7 @@ import io.headgate.autoscale.control.ScalingPlan;
 import io.headgate.autoscale.kubernetes.PodEndpoint;
 import io.headgate.autoscale.kubernetes.PodUsageSource;
 import io.headgate.autoscale.metrics.UsageSource;
+import io.headgate.base.ErrorText;
 import io.headgate.base.task.SupervisedTask;
 import io.headgate.configuration.model.ScalingConfig.Actuator.Kubernetes;
 import java.io.IOException;
@@ -179,7 +180,7 @@ public final class KubernetesActuator implements Actuator {
             observation = failed(current, clusters.describe(config, e));
             retryAfter = Collections.min(List.of(e.retryAfter(), MAX_RETRY_AFTER));
         } catch (IOException | IllegalArgumentException e) {
-            observation = failed(current, String.valueOf(e.getMessage()));
+            observation = failed(current, ErrorText.of(e));
         }
         var poll =
                 new Poll(current == null ? -1 : current.number(), current != null && current.isUnderWay(), observation);

@@ -10,6 +10,7 @@ import io.headgate.autoscale.kubernetes.PodEndpoint;
 import io.headgate.autoscale.kubernetes.Workload;
 import io.headgate.autoscale.kubernetes.WorkloadScaler;
 import io.headgate.base.Backoff;
+import io.headgate.base.ErrorText;
 import io.headgate.base.task.SupervisedTask;
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.configuration.model.ScalingConfig.Actuator;
@@ -98,7 +99,7 @@ public final class KubernetesClusters implements AutoCloseable {
         try {
             return client(config).describe(failure);
         } catch (IOException _) {
-            return String.valueOf(failure.getMessage());
+            return ErrorText.of(failure);
         }
     }
 
@@ -288,8 +289,8 @@ public final class KubernetesClusters implements AutoCloseable {
                 problemChanged("");
                 return Duration.ZERO;
             } catch (IOException | IllegalArgumentException e) {
-                problemChanged(String.valueOf(e.getMessage()));
-                throw new IOException(e.getMessage(), e);
+                problemChanged(ErrorText.of(e));
+                throw new IOException(ErrorText.of(e), e);
             }
         }
 

@@ -4,6 +4,7 @@ import io.headgate.autoscale.actuator.ReplicaRun.Entry;
 import io.headgate.autoscale.actuator.ReplicaRun.Family;
 import io.headgate.base.AddressText;
 import io.headgate.base.Attempt;
+import io.headgate.base.ErrorText;
 import io.headgate.base.Json;
 import io.headgate.base.PrivateFiles;
 import io.headgate.base.task.TaskSupervisor;
@@ -198,7 +199,7 @@ public final class LocalReplicaHost {
                 }
             }
         } catch (IOException e) {
-            LOG.debug("{}: {}", log, e.toString());
+            LOG.debug("{}: {}", log, ErrorText.of(e));
         }
     }
 
@@ -254,7 +255,7 @@ public final class LocalReplicaHost {
             LOG.warn(
                     "Could not write {}: {}. If this process is killed, its replicas will be orphaned.",
                     registry,
-                    e.toString());
+                    ErrorText.of(e));
         }
     }
 }

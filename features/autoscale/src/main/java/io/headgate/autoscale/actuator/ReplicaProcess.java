@@ -7,6 +7,7 @@ import io.headgate.autoscale.actuator.ReplicaProcessPolicy.Observation;
 import io.headgate.autoscale.actuator.ReplicaProcessPolicy.Stage;
 import io.headgate.autoscale.control.ReplicaEndpoint;
 import io.headgate.base.AddressText;
+import io.headgate.base.ErrorText;
 import io.headgate.base.task.SupervisedTask;
 import io.headgate.subprocess.ProcessEntry;
 import java.io.IOException;
@@ -284,7 +285,7 @@ final class ReplicaProcess {
             run = next;
             next.family().process().onExit().thenRun(task::wake);
         } catch (IOException e) {
-            fail("replica " + name() + " could not be started: " + e.getMessage());
+            fail("replica " + name() + " could not be started: " + ErrorText.of(e));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.headgate.autoscale.actuator;
 
 import io.headgate.autoscale.control.ScalingPlan;
+import io.headgate.base.ErrorText;
 import io.headgate.subprocess.ProcessFamily;
 import java.io.IOException;
 import java.io.InputStream;
@@ -76,7 +77,7 @@ final class ScalingCommandRun implements AutoCloseable {
                 problem = "the command timed out after " + ScalingPlan.shown(timeout);
             }
         } catch (IOException e) {
-            problem = String.valueOf(e.getMessage());
+            problem = ErrorText.of(e);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             problem = "the command was interrupted";

@@ -10,6 +10,7 @@ import io.headgate.autoscale.metrics.UsageReading;
 import io.headgate.autoscale.metrics.UsageSource;
 import io.headgate.autoscale.recommend.RecommenderInput.Usage;
 import io.headgate.autoscale.recommend.ScalingResource;
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.model.ScalingConfig.Metrics;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,7 +45,7 @@ public final class ConfiguredPrometheusSource implements UsageSource, AutoClosea
         try {
             from = api();
         } catch (IOException | IllegalArgumentException e) {
-            return new UsageReading(List.of(), List.of(String.valueOf(e.getMessage())));
+            return new UsageReading(List.of(), List.of(ErrorText.of(e)));
         }
         List<Usage> samples = new ArrayList<>();
         List<String> problems = new ArrayList<>();

@@ -5,6 +5,7 @@ import io.headgate.autoscale.metrics.StaleSeriesDetector;
 import io.headgate.autoscale.metrics.UsageReading;
 import io.headgate.autoscale.metrics.UsageSource;
 import io.headgate.autoscale.recommend.RecommenderInput.Kill;
+import io.headgate.base.ErrorText;
 import io.headgate.base.task.TaskSupervisor;
 import java.time.Duration;
 import java.time.Instant;
@@ -72,7 +73,7 @@ final class UsagePoller implements AutoCloseable {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
             // Any failure has to pause scale-down.
-            found.set(new Found(new UsageReading(List.of(), List.of(e.toString())), List.of()));
+            found.set(new Found(new UsageReading(List.of(), List.of(ErrorText.of(e))), List.of()));
             throw e;
         } finally {
             isPolling = false;

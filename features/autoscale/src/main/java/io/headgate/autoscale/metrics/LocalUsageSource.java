@@ -4,6 +4,7 @@ import io.headgate.autoscale.metrics.LocalUsageMeter.CounterSample;
 import io.headgate.autoscale.metrics.LocalUsageMeter.Found;
 import io.headgate.autoscale.recommend.RecommenderInput.Kill;
 import io.headgate.autoscale.recommend.RecommenderInput.Usage;
+import io.headgate.base.ErrorText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -69,7 +70,7 @@ public final class LocalUsageSource implements UsageSource, OomKillSource {
                 files.look(replica)
                         .ifPresentOrElse(look -> looks.put(name, look), () -> problems.add(name + " is not running"));
             } catch (IOException | NumberFormatException e) {
-                problems.add(name + ": " + e.getMessage());
+                problems.add(name + ": " + ErrorText.of(e));
             }
         });
         long nowMillis = clock.millis();

@@ -7,6 +7,7 @@ import io.headgate.admin.AdminServer.Answer;
 import io.headgate.admin.AdminServer.Refused;
 import io.headgate.admin.AdminServer.Request;
 import io.headgate.autoscale.Autoscaler;
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.model.AdminRole;
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.store.AbortedException;
@@ -79,7 +80,7 @@ public final class ScalingApi {
         } catch (IllegalArgumentException wrong) {
             throw new Refused(409, String.valueOf(wrong.getMessage()), List.of());
         } catch (Unavailable | AbortedException | RefusedException | IOException failed) {
-            throw new Refused(503, String.valueOf(failed.getMessage()), List.of());
+            throw new Refused(503, ErrorText.of(failed), List.of());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new Refused(503, "the node is shutting down", List.of());

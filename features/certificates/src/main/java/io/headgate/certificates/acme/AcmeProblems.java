@@ -1,11 +1,11 @@
 package io.headgate.certificates.acme;
 
 import io.headgate.apiclient.HttpCallException;
+import io.headgate.base.ErrorText;
 import io.headgate.certificates.ca.CaProblem;
 import io.headgate.certificates.ca.CaProblem.Kind;
 import io.headgate.configuration.model.ChallengeType;
 import io.headgate.configuration.model.IssuerConfig;
-import io.headgate.pki.ConnectionFailure;
 import java.security.cert.CertificateException;
 import java.time.Instant;
 import java.util.Arrays;
@@ -74,7 +74,8 @@ final class AcmeProblems {
             case AcmeNotSupportedException _ ->
                 problem(
                         Kind.REJECTED,
-                        "the directory " + config.directory() + " does not offer this operation: " + reason(failure),
+                        "the directory " + config.directory() + " does not offer this operation: "
+                                + QuotedText.of(ErrorText.of(failure)),
                         directoryAdvice());
             default -> status >= 300 ? ofStatus(status) : invalidResponse(failure);
         };
@@ -210,7 +211,7 @@ final class AcmeProblems {
 
     private CaProblem unreachable(AcmeNetworkException failure) {
         HttpCallException call = failure.getCause() instanceof HttpCallException cause ? cause : null;
-        String reason = call == null ? reason(failure) : QuotedText.of(String.valueOf(call.getMessage()));
+        String reason = QuotedText.of(ErrorText.of(failure));
         if (causes(failure).anyMatch(CertificateException.class::isInstance)) {
             return problem(
                     Kind.UNAVAILABLE,
@@ -226,7 +227,7 @@ final class AcmeProblems {
 
     private CaProblem invalidResponse(Throwable failure) {
         // Only acme4j's own exceptions have a message that means something to an operator.
-        String detail = failure instanceof AcmeProtocolException ? ": " + QuotedText.of("" + failure.getMessage()) : "";
+        String detail = failure instanceof AcmeProtocolException ? ": " + QuotedText.of(ErrorText.of(failure)) : "";
         return problem(
                 Kind.UNAVAILABLE,
                 "the response of " + config.directory() + " is not valid ACME" + detail,
@@ -237,7 +238,7 @@ final class AcmeProblems {
         return problem(
                 Kind.UNAVAILABLE,
                 "the CAs to trust for " + config.directory() + " cannot be loaded: "
-                        + QuotedText.of("" + failure.getMessage()),
+                        + QuotedText.of(ErrorText.of(failure)),
                 "Set " + key("ca") + " to a PEM file with the root certificate.");
     }
 
@@ -286,12 +287,6 @@ final class AcmeProblems {
 
     private static Stream<Throwable> causes(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause);
-    }
-
-    /** Returns the innermost cause's message. Outer ones repeat it with the names of classes. */
-    private static String reason(Throwable failure) {
-        Throwable root = causes(failure).toList().getLast();
-        return root.getMessage() == null ? "the connection was closed" : QuotedText.of(ConnectionFailure.words(root));
     }
 
     private static CaProblem problem(Kind kind, String message, String advice) {

@@ -2,6 +2,7 @@ package io.headgate.certificates.node;
 
 import io.headgate.apiclient.BlockingHttpClient;
 import io.headgate.apiclient.OutboundProxySource;
+import io.headgate.base.ErrorText;
 import io.headgate.pki.JdkClientTls;
 import io.headgate.pki.TrustedCas;
 import java.io.IOException;
@@ -67,7 +68,7 @@ final class AskEndpoint {
                 }
             }
         } catch (GeneralSecurityException e) {
-            throw new IOException("cannot read Java's trust store: " + e.getMessage(), e);
+            throw new IOException("cannot read Java's trust store: " + ErrorText.of(e), e);
         }
         try {
             trusted.addAll(TrustedCas.read(TrustedCas.SYSTEM).certificates());

@@ -7,6 +7,7 @@ import io.headgate.admin.AdminServer.Answer;
 import io.headgate.admin.AdminServer.Refused;
 import io.headgate.admin.AdminServer.Request;
 import io.headgate.admin.OpenApi;
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.model.AdminRole;
 import java.io.IOException;
 import java.lang.reflect.Type;
@@ -106,7 +107,7 @@ public final class CertificateApi {
         } catch (IllegalArgumentException rejected) {
             throw new Refused(409, String.valueOf(rejected.getMessage()), List.of());
         } catch (IOException e) {
-            throw new Refused(503, "cannot store the request: " + e.getMessage(), List.of());
+            throw new Refused(503, "cannot store the request: " + ErrorText.of(e), List.of());
         }
         return Answer.json(200, ManagedCertificateRow.RELATION.json(before));
     }

@@ -1,5 +1,6 @@
 package io.headgate.certificates.node;
 
+import io.headgate.base.ErrorText;
 import io.headgate.certificates.local.LocalAuthority;
 import io.headgate.certificates.model.RevocationReason;
 import io.headgate.certificates.order.CertificateManager;
@@ -95,7 +96,7 @@ final class CertificateService implements AutoCloseable {
         try {
             manager.start();
         } catch (IOException e) {
-            throw new IOException("cannot load the certificates in " + context.data() + ": " + e.getMessage(), e);
+            throw new IOException("cannot load the certificates in " + context.data() + ": " + ErrorText.of(e), e);
         }
         if (context.isSuccessor() && storage instanceof FleetStorage fleet) {
             // Until this process has registered, the leader would take the old one's confirmation for the node's.

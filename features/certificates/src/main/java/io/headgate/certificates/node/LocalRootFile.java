@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static java.util.Map.entry;
 
+import io.headgate.base.ErrorText;
 import io.headgate.base.PrivateFiles;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
@@ -55,7 +56,7 @@ final class LocalRootFile {
         } catch (IOException e) {
             events.publish(
                     NodeEvent.Kind.PROBLEM,
-                    "cannot write the root certificate of the local CA to " + file + ": " + e
+                    "cannot write the root certificate of the local CA to " + file + ": " + ErrorText.of(file, e)
                             + ". Run headgate certs root to print it.");
         }
     }

@@ -1,5 +1,6 @@
 package io.headgate.certificates.node;
 
+import io.headgate.base.ErrorText;
 import io.headgate.certificates.acme.ChallengeResponses;
 import io.headgate.certificates.model.Challenge;
 import io.headgate.certificates.model.IssuedCertificate;
@@ -62,7 +63,7 @@ final class NodeCertificateSink implements CertificateSink {
                     new PemFile(Path.of(name), certificate.chainPem()).certificates());
         } catch (IOException e) {
             throw new UncheckedIOException(
-                    new IOException("the stored certificate of " + name + " is invalid: " + e.getMessage(), e));
+                    new IOException("the stored certificate of " + name + " is invalid: " + ErrorText.of(e), e));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.headgate.certificates.node;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.model.HostPattern;
 import io.headgate.configuration.tls.CertificatePlan.OnDemandHost;
 import java.io.IOException;
@@ -181,7 +182,7 @@ final class OnDemandGate {
             }
         } catch (IOException e) {
             count(Outcome.FAILED);
-            report(name + ": " + step + " failed: " + e.getMessage());
+            report(name + ": " + step + " failed: " + ErrorText.of(e));
             end(name, RETRY_AFTER);
         }
     }

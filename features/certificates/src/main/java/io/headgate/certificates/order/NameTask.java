@@ -2,6 +2,7 @@ package io.headgate.certificates.order;
 
 import static java.util.Objects.requireNonNull;
 
+import io.headgate.base.ErrorText;
 import io.headgate.certificates.ca.CaException;
 import io.headgate.certificates.ca.CaProblem;
 import io.headgate.certificates.storage.CertificateStorage.Entry;
@@ -114,7 +115,7 @@ final class NameTask {
             } catch (RuntimeException e) {
                 CaProblem problem = new CaProblem(
                         CaProblem.Kind.UNAVAILABLE,
-                        "a request failed unexpectedly: " + e,
+                        "a request failed unexpectedly: " + ErrorText.of(e),
                         "The request is retried. If it keeps failing, report a bug.",
                         /* retryAfter= */ null);
                 return new OrderEffect.Completion.Returned(this, () -> onProblem.accept(problem));

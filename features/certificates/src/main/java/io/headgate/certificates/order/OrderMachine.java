@@ -3,6 +3,7 @@ package io.headgate.certificates.order;
 import static java.util.Objects.requireNonNull;
 
 import io.headgate.base.Backoff;
+import io.headgate.base.ErrorText;
 import io.headgate.certificates.storage.CertificateStorage.Entry;
 import java.io.IOException;
 import java.time.Duration;
@@ -211,8 +212,7 @@ final class OrderMachine {
     /** Reports that an effect has failed, and that the shell has given up the lead. */
     void leadFailed(Exception cause, Instant now) {
         dropTasks(now);
-        leadProblem =
-                cause instanceof IOException && cause.getMessage() != null ? cause.getMessage() : cause.toString();
+        leadProblem = ErrorText.of(cause);
         leadFailures++;
         nextLead = now.plus(LEAD_BACKOFF.delay(leadFailures));
     }

@@ -1,5 +1,6 @@
 package io.headgate.certificates.order;
 
+import io.headgate.base.ErrorText;
 import io.headgate.certificates.ca.CaProblem;
 import io.headgate.certificates.model.Challenge;
 import io.headgate.certificates.model.IssuedCertificate;
@@ -55,14 +56,14 @@ final class OrderProblems {
     static CaProblem hookFailed(IOException cause) {
         return problem(
                 CaProblem.Kind.VALIDATION_FAILED,
-                "the DNS command failed: " + cause.getMessage(),
+                "the DNS command failed: " + ErrorText.of(cause),
                 "Run the issuer's dns.command by hand, as the user that runs Headgate.");
     }
 
     static CaProblem allowCheckFailed(IOException cause) {
         return problem(
                 CaProblem.Kind.UNAVAILABLE,
-                "the allow check failed: " + cause.getMessage(),
+                "the allow check failed: " + ErrorText.of(cause),
                 "Check the service at the host's on-demand.ask URL. The name is renewed only while it is allowed.");
     }
 

@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.headgate.base.ErrorText;
 import io.headgate.base.PrivateFiles;
 import io.headgate.base.task.SupervisedTask;
 import io.headgate.base.task.TaskSupervisor;
@@ -184,7 +185,8 @@ public final class DirectoryStorage implements CertificateStorage {
     }
 
     private IOException unwritable(IOException cause) {
-        String message = "cannot write to " + directory + ": " + cause + ". Check its permissions and free space.";
+        String message = "cannot write to " + directory + ": " + ErrorText.of(directory, cause)
+                + ". Check its permissions and free space.";
         if (problem == null) {
             events.publish(NodeEvent.Kind.PROBLEM, message);
         }
@@ -242,7 +244,7 @@ public final class DirectoryStorage implements CertificateStorage {
         try {
             lock.close();
         } catch (IOException e) {
-            events.publish(NodeEvent.Kind.PROBLEM, "cannot unlock " + directory + ": " + e);
+            events.publish(NodeEvent.Kind.PROBLEM, "cannot unlock " + directory + ": " + ErrorText.of(directory, e));
         }
     }
 

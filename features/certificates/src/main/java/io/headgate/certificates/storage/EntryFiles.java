@@ -1,5 +1,6 @@
 package io.headgate.certificates.storage;
 
+import io.headgate.base.ErrorText;
 import io.headgate.base.Json;
 import io.headgate.base.PrivateFiles;
 import io.headgate.base.Sha256;
@@ -88,7 +89,10 @@ final class EntryFiles {
                 } catch (NoSuchFileException _) {
                     // Another process has deleted it.
                 } catch (IOException e) {
-                    report(file, "cannot read " + file + ": " + e + ". Check its owner and permissions.");
+                    report(
+                            file,
+                            "cannot read " + file + ": " + ErrorText.of(file, e)
+                                    + ". Check its owner and permissions.");
                 }
             }
         }

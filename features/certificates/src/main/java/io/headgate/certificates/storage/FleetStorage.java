@@ -1,6 +1,6 @@
 package io.headgate.certificates.storage;
 
-import io.headgate.base.Attempt;
+import io.headgate.base.ErrorText;
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.certificates.storage.CertificateStoreLayout.Acknowledgement;
 import io.headgate.certificates.storage.EntryMirror.Summary;
@@ -14,7 +14,6 @@ import io.headgate.fleet.store.StoreAddress;
 import io.headgate.fleet.store.StoreFollower;
 import io.headgate.fleet.store.StoreWatches;
 import io.headgate.store.Store;
-import io.headgate.store.Unavailable;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
@@ -150,7 +149,7 @@ public final class FleetStorage implements CertificateStorage {
 
         @Override
         public void failed(Throwable failure) {
-            String reason = failure instanceof Unavailable ? failure.getMessage() : Attempt.reason(failure);
+            String reason = ErrorText.of(failure);
             connectionProblem = "cannot synchronize certificates with the store at " + address + ": " + reason
                     + ". This node serves the certificates that it has.";
         }
@@ -381,7 +380,7 @@ public final class FleetStorage implements CertificateStorage {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while waiting for the store");
         } catch (RuntimeException e) {
-            throw new IOException("a request to the store at " + address + " failed: " + e.getMessage(), e);
+            throw new IOException("a request to the store at " + address + " failed: " + ErrorText.of(e), e);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.headgate.certificates.storage;
 
 import io.headgate.base.Backoff;
+import io.headgate.base.ErrorText;
 import io.headgate.base.Json;
 import io.headgate.base.task.SupervisedTask;
 import io.headgate.base.task.TaskSupervisor;
@@ -121,8 +122,9 @@ final class LocalEntryCopy implements AutoCloseable {
     }
 
     private void report(IOException failure) {
-        String message = "cannot keep a copy of the certificates in " + directory + ": " + failure
-                + ". The node serves them, but cannot restart with them while the store is unavailable.";
+        String message =
+                "cannot keep a copy of the certificates in " + directory + ": " + ErrorText.of(directory, failure)
+                        + ". The node serves them, but cannot restart with them while the store is unavailable.";
         if (problem == null) {
             events.publish(NodeEvent.Kind.PROBLEM, message);
         }

@@ -3,6 +3,7 @@ package io.headgate.delivery.engine;
 import static io.headgate.delivery.engine.EngineContext.NEVER;
 import static io.headgate.delivery.engine.EngineContext.SECOND;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.delivery.SubscriptionConfig;
 import io.headgate.delivery.model.AttemptResult;
 import io.headgate.delivery.model.DeliveryNotice;
@@ -188,7 +189,7 @@ final class AttemptScheduler {
             PartitionConsumer consumer, OpenDelivery delivery, SubscriberPace.AttemptKind kind, Throwable failure) {
         if (failure instanceof OversizedEventException) {
             countEnd();
-            lastError = EngineContext.describe(failure);
+            lastError = ErrorText.of(failure);
             consumer.reject(delivery, lastError);
         } else {
             // Only the read of an omitted body fails like a store, and the subscriber has no part in that.
@@ -197,7 +198,7 @@ final class AttemptScheduler {
                     consumer,
                     delivery,
                     kind,
-                    isUnread ? AttemptResult.NOT_SENT : new AttemptResult(0, 0, EngineContext.describe(failure)));
+                    isUnread ? AttemptResult.NOT_SENT : new AttemptResult(0, 0, ErrorText.of(failure)));
         }
     }
 

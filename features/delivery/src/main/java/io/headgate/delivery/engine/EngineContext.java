@@ -8,7 +8,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -74,12 +73,6 @@ final class EngineContext {
 
     EngineContext(RandomGenerator random) {
         this.random = random;
-    }
-
-    /** Returns a failure's message for operators. */
-    static String describe(Throwable failure) {
-        return Objects.requireNonNullElse(
-                failure.getMessage(), failure.getClass().getSimpleName());
     }
 
     Wakeup wakeup(Runnable task) {

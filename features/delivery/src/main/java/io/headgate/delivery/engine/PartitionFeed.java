@@ -3,6 +3,7 @@ package io.headgate.delivery.engine;
 import static io.headgate.delivery.engine.EngineContext.MILLISECOND;
 import static io.headgate.delivery.engine.EngineContext.SECOND;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.delivery.EventFilterConfig;
 import io.headgate.delivery.policy.FilterIndex;
 import io.headgate.events.EventPage;
@@ -223,7 +224,7 @@ final class PartitionFeed {
                 failure -> {
                     pausedUntilNanos = context.nowNanos + RETRY_NANOS;
                     // An outage of the store is not the topic's problem, and the lease reports it.
-                    finish(from, read, isExternal() ? EngineContext.describe(failure) : "");
+                    finish(from, read, isExternal() ? ErrorText.of(failure) : "");
                 });
     }
 
@@ -236,7 +237,7 @@ final class PartitionFeed {
         try {
             events = page.events().stream().map(LoadedEvent::decode).toList();
         } catch (IllegalArgumentException laterFormat) {
-            return EngineContext.describe(laterFormat);
+            return ErrorText.of(laterFormat);
         }
         end = Math.max(end, page.end());
         long next = Math.max(page.next(), page.start());

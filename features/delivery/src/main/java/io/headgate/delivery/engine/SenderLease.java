@@ -3,6 +3,7 @@ package io.headgate.delivery.engine;
 import static io.headgate.delivery.engine.EngineContext.MILLISECOND;
 import static io.headgate.delivery.engine.EngineContext.SECOND;
 
+import io.headgate.base.ErrorText;
 import io.headgate.delivery.model.DeliveryNotice;
 import io.headgate.events.EventCommand;
 import io.headgate.events.EventStoreRejection;
@@ -213,7 +214,7 @@ final class SenderLease {
         } else if (failure instanceof EventStoreRejection rejection
                 && (rejection.reason() == EventStoreRejection.Reason.SENDER_EXPIRED
                         || rejection.reason() == EventStoreRejection.Reason.INVALID)) {
-            reportLoss("The store has ended this node's lease (" + EngineContext.describe(rejection) + ").");
+            reportLoss("The store has ended this node's lease (" + ErrorText.of(rejection) + ").");
             end();
         } else {
             retry(failure, RETRY_NANOS);
@@ -221,7 +222,7 @@ final class SenderLease {
     }
 
     private void retry(Throwable failure, long delayNanos) {
-        storeError = EngineContext.describe(failure);
+        storeError = ErrorText.of(failure);
         wakeup.within(delayNanos);
     }
 

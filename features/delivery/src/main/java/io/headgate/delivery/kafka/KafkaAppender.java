@@ -1,5 +1,6 @@
 package io.headgate.delivery.kafka;
 
+import io.headgate.base.ErrorText;
 import io.headgate.delivery.model.PublishedEvent;
 import io.headgate.events.EventPosition;
 import io.headgate.events.EventStoreRejection;
@@ -84,7 +85,7 @@ final class KafkaAppender {
             throw Unavailable.answer(
                     Unavailable.Reason.TIMEOUT,
                     /* definite= */ false,
-                    clients.message("the commit of a batch was not confirmed: " + failure.getMessage()));
+                    clients.message("the commit of a batch was not confirmed: " + ErrorText.of(failure)));
         }
         return receipts;
     }

@@ -1,5 +1,6 @@
 package io.headgate.delivery.kafka;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.delivery.KafkaTopicConfig;
 import io.headgate.events.EventStoreRejection;
 import io.headgate.pki.CertifiedKey;
@@ -146,7 +147,7 @@ record KafkaClients(KafkaTopicConfig config, int maxEventBytes) {
             try {
                 settings.put(SslConfigs.SSL_KEYSTORE_CERTIFICATE_CHAIN_CONFIG, certified.certificatesPem());
             } catch (CertificateEncodingException e) {
-                throw new IOException(tls.certificate() + " cannot be encoded: " + e.getMessage(), e);
+                throw new IOException(tls.certificate() + " cannot be encoded: " + ErrorText.of(e), e);
             }
         }
     }
@@ -197,9 +198,9 @@ record KafkaClients(KafkaTopicConfig config, int maxEventBytes) {
     }
 
     private RuntimeException failure(Throwable thrown, boolean isDefinite) {
-        Throwable root = thrown;
+
         for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
-            root = cause;
+
             if (cause instanceof EventStoreRejection || cause instanceof Unavailable) {
                 return (RuntimeException) cause;
             } else if (cause instanceof RecordTooLargeException) {
@@ -222,11 +223,11 @@ record KafkaClients(KafkaTopicConfig config, int maxEventBytes) {
                         message("no response in time. Check the brokers, and the settings of tls and sasl."));
             }
         }
-        return Unavailable.answer(Unavailable.Reason.NO_LEADER, isDefinite, message(root.toString()));
+        return Unavailable.answer(Unavailable.Reason.NO_LEADER, isDefinite, message(ErrorText.of(thrown)));
     }
 
     private static String detail(Throwable thrown) {
         Throwable cause = thrown.getCause();
-        return thrown.getMessage() + (cause == null ? "" : ": " + cause.getMessage());
+        return thrown.getMessage() + (cause == null ? "" : ": " + ErrorText.of(cause));
     }
 }

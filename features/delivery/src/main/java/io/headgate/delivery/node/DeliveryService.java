@@ -1,5 +1,6 @@
 package io.headgate.delivery.node;
 
+import io.headgate.base.ErrorText;
 import io.headgate.base.PrivateFiles;
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.component.NodeComponent.Change;
@@ -147,7 +148,7 @@ final class DeliveryService implements AutoCloseable {
         context.events()
                 .publish(
                         NodeEvent.Kind.PROBLEM,
-                        "cannot " + action + " " + marker + ": " + e
+                        "cannot " + action + " " + marker + ": " + ErrorText.of(marker, e)
                                 + ". Check the permissions of the data directory.");
     }
 

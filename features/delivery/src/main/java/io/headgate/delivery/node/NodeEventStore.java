@@ -1,6 +1,6 @@
 package io.headgate.delivery.node;
 
-import io.headgate.base.FileErrors;
+import io.headgate.base.ErrorText;
 import io.headgate.component.NodeContext;
 import io.headgate.component.config.NodeFile;
 import io.headgate.events.EventCommand;
@@ -166,7 +166,7 @@ public final class NodeEventStore implements EventStore, AutoCloseable {
             }
         } catch (IOException | CompletionException e) {
             return "this node does not use " + directory + ", which may hold undelivered events: "
-                    + FileErrors.reason(directory, e);
+                    + ErrorText.of(directory, e);
         }
         return undelivered + subscriptions == 0
                 ? null

@@ -1,5 +1,6 @@
 package io.headgate.delivery.node;
 
+import io.headgate.base.ErrorText;
 import io.headgate.events.EventStore;
 import io.headgate.member.PrivateMember;
 import io.headgate.member.PrivateMemberClient;
@@ -74,7 +75,7 @@ final class PrivateEventLocation implements EventStoreLocation {
                 listen(opened, directory);
             }
         } catch (IOException e) {
-            openFailure = e.getMessage();
+            openFailure = ErrorText.of(e);
             throw e;
         }
     }
@@ -93,7 +94,7 @@ final class PrivateEventLocation implements EventStoreLocation {
             LOG.warn(
                     "Cannot listen on {}. A handover may reject events, and the event store cannot be backed up while"
                             + " the node runs. Use a data directory with a shorter path.",
-                    e.getMessage());
+                    ErrorText.of(e));
         }
     }
 
@@ -128,7 +129,7 @@ final class PrivateEventLocation implements EventStoreLocation {
                 Files.delete(file);
             }
         } catch (IOException e) {
-            LOG.warn("Could not remove {}: {}", temporary, e.toString());
+            LOG.warn("Could not remove {}: {}", temporary, ErrorText.of(temporary, e));
         }
         temporary = null;
     }

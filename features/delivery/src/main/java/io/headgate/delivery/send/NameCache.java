@@ -2,6 +2,7 @@ package io.headgate.delivery.send;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import io.headgate.base.ErrorText;
 import io.headgate.proxy.resolve.LookupResult;
 import io.netty.channel.EventLoop;
 import java.util.HashMap;
@@ -32,7 +33,7 @@ final class NameCache {
         return lookups.computeIfAbsent(
                 name,
                 _ -> CompletableFuture.supplyAsync(() -> resolver.apply(name), threads)
-                        .exceptionally(failure -> LookupResult.notFound(failure.toString()))
+                        .exceptionally(failure -> LookupResult.notFound(ErrorText.of(failure)))
                         .thenApplyAsync(result -> expireLater(name, result), loop));
     }
 

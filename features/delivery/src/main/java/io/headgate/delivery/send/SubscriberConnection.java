@@ -3,8 +3,8 @@ package io.headgate.delivery.send;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import io.headgate.base.ErrorText;
 import io.headgate.base.WildcardAddresses;
-import io.headgate.proxy.upstream.ConnectFailureText;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -177,7 +177,7 @@ final class SubscriberConnection extends SimpleChannelInboundHandler<ByteBuf> {
                 return "the certificate is not issued by a CA of the system or of delivery.trust";
             }
         }
-        return ConnectFailureText.of(failure);
+        return ErrorText.of(failure);
     }
 
     @Override
@@ -187,6 +187,6 @@ final class SubscriberConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        lost("the connection failed: " + ConnectFailureText.of(cause));
+        lost("the connection failed: " + ErrorText.of(cause));
     }
 }

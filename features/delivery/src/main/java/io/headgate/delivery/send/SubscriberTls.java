@@ -1,5 +1,6 @@
 package io.headgate.delivery.send;
 
+import io.headgate.base.ErrorText;
 import io.headgate.pki.PemFile;
 import io.headgate.pki.TrustedCas;
 import io.headgate.proxy.tls.TlsLibrary;
@@ -54,7 +55,7 @@ sealed interface SubscriberTls {
                     .build();
             return new Loaded(files, context);
         } catch (IOException e) {
-            return new Unavailable("cannot load the trusted CAs: " + e.getMessage());
+            return new Unavailable("cannot load the trusted CAs: " + ErrorText.of(e));
         }
     }
 

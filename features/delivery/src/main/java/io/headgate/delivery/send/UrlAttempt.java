@@ -3,8 +3,8 @@ package io.headgate.delivery.send;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.headgate.base.ErrorText;
 import io.headgate.proxy.resolve.LookupResult;
-import io.headgate.proxy.upstream.ConnectFailureText;
 import io.netty.channel.ChannelFuture;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -132,11 +132,11 @@ final class UrlAttempt {
                     sendOn(opened);
                 } else {
                     opened.close();
-                    connect(others, "cannot connect: " + ConnectFailureText.of(connected.cause()));
+                    connect(others, "cannot connect: " + ErrorText.of(connected.cause()));
                 }
             });
         } catch (IOException e) {
-            connect(others, String.valueOf(e.getMessage()));
+            connect(others, ErrorText.of(e));
         }
     }
 

@@ -2,7 +2,7 @@ package io.headgate.delivery.send;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
-import io.headgate.pki.ConnectionFailure;
+import io.headgate.base.ErrorText;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.resolve.LookupResult;
 import io.netty.bootstrap.Bootstrap;
@@ -217,7 +217,7 @@ final class UrlSender implements AutoCloseable {
                 .handler(new ChannelInboundHandlerAdapter())
                 .register();
         if (!registered.isSuccess()) {
-            throw new IOException("cannot open a socket: " + ConnectionFailure.root(registered.cause()));
+            throw new IOException("cannot open a socket: " + ErrorText.of(registered.cause()));
         }
         return registered.channel();
     }

@@ -220,7 +220,7 @@ class KafkaFaultsTest {
 
         assertThat(readBodies(log, 0, 1)).containsExactly("a");
         assertThat(failureOf(overTls("127.0.0.1", new Tls(otherCa, client.certificate(), client.key()))::observe))
-                .hasMessageContainingAll("SSL handshake failed", "certification path");
+                .hasMessageContainingAll("SSL handshake failed", "not signed by a trusted CA");
         assertThat(failureOf(
                         overTls("localhost", new Tls(ca.certificate(), client.certificate(), client.key()))::observe))
                 .hasMessageContainingAll("SSL handshake failed", "localhost");

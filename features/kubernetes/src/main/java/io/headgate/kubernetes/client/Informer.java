@@ -2,7 +2,7 @@ package io.headgate.kubernetes.client;
 
 import io.headgate.apiclient.RemoteApiException;
 import io.headgate.apiclient.RemoteResponse;
-import io.headgate.base.Attempt;
+import io.headgate.base.ErrorText;
 import io.headgate.base.task.SupervisedTask;
 import io.headgate.kubernetes.client.InformerMachine.Effect;
 import io.headgate.kubernetes.client.InformerMachine.Input;
@@ -116,8 +116,8 @@ public final class Informer implements AutoCloseable {
             next = request(next);
             return Duration.ZERO;
         } catch (RuntimeException | Error bug) {
-            var failed = new InformerStatus(
-                    status.isSynced(), /* isListing= */ true, status.isAbsent(), Attempt.reason(bug));
+            var failed =
+                    new InformerStatus(status.isSynced(), /* isListing= */ true, status.isAbsent(), ErrorText.of(bug));
             next = step(new Input.Aborted(failed));
             report(failed);
             throw bug;

@@ -1,6 +1,6 @@
 package io.headgate.ratelimit.control;
 
-import io.headgate.base.FileErrors;
+import io.headgate.base.ErrorText;
 import io.headgate.base.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +17,7 @@ record BanOrderFile(Path directory, Supplier<String> name) {
         try {
             return Files.exists(path()) ? BanOrders.decode(Files.readAllBytes(path())) : BanOrders.NONE;
         } catch (IOException e) {
-            throw new IOException("could not read " + path() + ": " + FileErrors.reason(path(), e), e);
+            throw new IOException("could not read " + path() + ": " + ErrorText.of(path(), e), e);
         }
     }
 
@@ -26,7 +26,7 @@ record BanOrderFile(Path directory, Supplier<String> name) {
             PrivateFiles.createDirectories(directory);
             PrivateFiles.replace(path(), orders.encode());
         } catch (IOException e) {
-            throw new IOException("could not write " + path() + ": " + e, e);
+            throw new IOException("could not write " + path() + ": " + ErrorText.of(path(), e), e);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.headgate.ratelimit.control;
 
+import io.headgate.base.ErrorText;
 import io.headgate.base.Json;
 import io.headgate.fleet.store.FollowerProtocol;
 import io.headgate.fleet.store.StoreFollower;
@@ -125,7 +126,7 @@ final class ControlFollower implements AutoCloseable {
                 file.write(orders);
             }
         } catch (IOException e) {
-            problems.accept("This node may use outdated manual bans: " + e.getMessage() + ".");
+            problems.accept("This node may use outdated manual bans: " + ErrorText.of(e) + ".");
         }
     }
 

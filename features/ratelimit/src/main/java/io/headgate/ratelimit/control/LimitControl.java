@@ -1,5 +1,6 @@
 package io.headgate.ratelimit.control;
 
+import io.headgate.base.ErrorText;
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.NamedLimit;
@@ -101,7 +102,7 @@ public final class LimitControl implements AutoCloseable {
         try {
             agent.adopt(file.read());
         } catch (IOException e) {
-            problems.accept("Starting without the saved manual bans: " + e.getMessage() + ". Remove the file.");
+            problems.accept("Starting without the saved manual bans: " + ErrorText.of(e) + ". Remove the file.");
         }
         channel.follow();
     }

@@ -1,5 +1,6 @@
 package io.headgate.ratelimit.control;
 
+import io.headgate.base.ErrorText;
 import io.headgate.base.Json;
 import io.headgate.fleet.membership.NodeRegistry;
 import io.headgate.fleet.membership.NodeReport;
@@ -91,7 +92,7 @@ final class StoreChannel implements ControlChannel {
             var _ = follower.read(store);
             return orders;
         } catch (UncheckedIOException e) {
-            throw new IOException(e.getMessage(), e);
+            throw new IOException(ErrorText.of(e), e);
         } catch (Unavailable | AbortedException | RefusedException e) {
             throw unavailable(e);
         }
@@ -101,7 +102,7 @@ final class StoreChannel implements ControlChannel {
         try {
             return BanOrders.decode(record.value().toArray());
         } catch (IOException e) {
-            throw new UncheckedIOException(ControlRecords.ORDERS.text() + ": " + e.getMessage(), e);
+            throw new UncheckedIOException(ControlRecords.ORDERS.text() + ": " + ErrorText.of(e), e);
         }
     }
 
@@ -155,7 +156,7 @@ final class StoreChannel implements ControlChannel {
     }
 
     private static IOException unavailable(RuntimeException cause) {
-        return new IOException("the store did not complete the request: " + cause.getMessage(), cause);
+        return new IOException("the store did not complete the request: " + ErrorText.of(cause), cause);
     }
 
     @Override

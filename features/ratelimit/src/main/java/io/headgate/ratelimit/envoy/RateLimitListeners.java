@@ -1,6 +1,7 @@
 package io.headgate.ratelimit.envoy;
 
 import io.grpc.netty.GrpcSslContexts;
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.model.CidrBlock;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.ListenerConfig;
@@ -168,7 +169,7 @@ public final class RateLimitListeners implements AutoCloseable {
                 try {
                     again.put(name, server.again(loops(), limits));
                 } catch (IOException e) {
-                    LOG.warn("{} The listener stays closed until the next configuration change.", e.getMessage());
+                    LOG.warn("{} The listener stays closed until the next configuration change.", ErrorText.of(e));
                     again.remove(name);
                 }
             });

@@ -4,6 +4,7 @@ import io.grpc.Server;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.handover.BindRetry;
 import io.headgate.ratelimit.RateLimits;
@@ -99,7 +100,7 @@ final class RateLimitServer {
         } catch (IOException e) {
             Throwable why = e.getCause() == null ? e : e.getCause();
             throw new IOException(
-                    "listeners." + config.name() + ".bind: " + config.address() + ": " + why.getMessage()
+                    "listeners." + config.name() + ".bind: " + config.address() + ": " + ErrorText.of(why)
                             + ". Use an address of this machine and a free port.",
                     e);
         }

@@ -7,6 +7,7 @@ import io.headgate.admin.AdminServer.Answer;
 import io.headgate.admin.AdminServer.Refused;
 import io.headgate.admin.AdminServer.Request;
 import io.headgate.base.Attempt;
+import io.headgate.base.ErrorText;
 import io.headgate.base.Json;
 import io.headgate.configuration.model.AdminRole;
 import io.headgate.configuration.yaml.DurationBounds;
@@ -184,7 +185,7 @@ public final class LimitApi {
             };
             throw new Refused(status, String.valueOf(e.getMessage()), e.expected());
         } catch (IOException e) {
-            throw new Refused(503, String.valueOf(e.getMessage()), List.of());
+            throw new Refused(503, ErrorText.of(e), List.of());
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.headgate.ratelimit.usage;
 
+import io.headgate.base.ErrorText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -182,7 +183,7 @@ final class UsageLog {
     }
 
     private String unparsable(String name, IOException cause) {
-        return "cannot parse " + storage.locate(name) + ": " + cause.getMessage();
+        return "cannot parse " + storage.locate(name) + ": " + ErrorText.of(cause);
     }
 
     private boolean replace(UsagePeriod period, UsageHead head, UsageHead next, Map<String, byte[]> others)

@@ -1,6 +1,7 @@
 package io.headgate.ratelimit.usage;
 
 import io.headgate.base.Backoff;
+import io.headgate.base.ErrorText;
 import io.headgate.base.task.SupervisedTask;
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.fleet.store.StoreAddress;
@@ -246,10 +247,7 @@ public final class UsageSyncLoop implements AutoCloseable {
     }
 
     private String describe(Throwable failure) {
-        // The message of a file system's exception is often just the path.
-        boolean isPlain = failure.getClass() == IOException.class;
-        return "could not synchronise quota counts with " + place + ": "
-                + (isPlain ? failure.getMessage() : failure.toString());
+        return "could not synchronise quota counts with " + place + ": " + ErrorText.of(failure);
     }
 
     private void saveSecret() {
@@ -259,7 +257,8 @@ public final class UsageSyncLoop implements AutoCloseable {
             try {
                 local.put(UsageLog.SECRET, secret.encode());
             } catch (IOException e) {
-                problems.accept("Could not save the secret of quotas (" + e + "). If this node starts while the store"
+                problems.accept("Could not save the secret of quotas (" + ErrorText.of(e)
+                        + "). If this node starts while the store"
                         + " is unavailable, its counts from that time are lost. Make the data directory writable.");
             }
         }

@@ -1,5 +1,6 @@
 package io.headgate.rollout.probation;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.yaml.ProblemCollector;
@@ -88,7 +89,7 @@ final class FileProbation {
         try {
             return admit(text, result);
         } catch (IOException failed) {
-            journal.abandon(String.valueOf(failed.getMessage()));
+            journal.abandon(ErrorText.of(failed));
             isFileHeld = false;
             return result instanceof ConfigResult.Valid valid
                     ? adopt(new ConfigFileVersion(text, valid), /* keepsBaseline= */ false)
@@ -221,7 +222,7 @@ final class FileProbation {
             String outcome = served.hasCandidate()
                     ? "the candidate is still served, because the accepted configuration cannot be activated: "
                     : "the accepted configuration keeps its previous certificates and files: ";
-            rejectHeldFile(List.of(outcome + failed.getMessage()));
+            rejectHeldFile(List.of(outcome + ErrorText.of(failed)));
             return false;
         }
     }

@@ -1,6 +1,6 @@
 package io.headgate.rollout.probation;
 
-import io.headgate.base.FileErrors;
+import io.headgate.base.ErrorText;
 import io.headgate.rollout.state.Rollout;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
@@ -39,7 +39,7 @@ final class ProbationJournal {
             state = stored;
             enter(stored.recovered(node.isSuccessor(), node.clock().instant()));
         } catch (IOException e) {
-            abandon(String.valueOf(e.getMessage()));
+            abandon(ErrorText.of(e));
         }
     }
 
@@ -90,7 +90,7 @@ final class ProbationJournal {
                 events.publish(
                         NodeEvent.Kind.PROBLEM,
                         "cannot save the accepted configuration, so a restart may serve the wrong one: "
-                                + FileErrors.describe(e) + ". Give --data a writable directory.");
+                                + ErrorText.of(e) + ". Give --data a writable directory.");
             }
             hasWarned = true;
         }

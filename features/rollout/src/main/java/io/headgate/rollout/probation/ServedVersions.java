@@ -1,5 +1,6 @@
 package io.headgate.rollout.probation;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.ConfigSource;
 import io.headgate.configuration.model.Configuration;
@@ -157,7 +158,7 @@ final class ServedVersions {
                     .publish(
                             NodeEvent.Kind.PROBLEM,
                             "the accepted configuration is served from memory, and would not load after a restart: "
-                                    + failed.getMessage());
+                                    + ErrorText.of(failed));
         }
     }
 

@@ -6,6 +6,7 @@ import io.headgate.admin.AdminRoute.Parameter;
 import io.headgate.admin.AdminServer.Answer;
 import io.headgate.admin.AdminServer.Refused;
 import io.headgate.admin.AdminServer.Request;
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.model.AdminRole;
 import io.headgate.store.AbortedException;
@@ -97,7 +98,7 @@ public final class CanaryApi {
         } catch (ConfigRejectedException rejected) {
             throw new Refused(409, String.join("\n", rejected.reasons()), List.of());
         } catch (Unavailable | AbortedException | RefusedException | IOException failed) {
-            throw new Refused(503, String.valueOf(failed.getMessage()), List.of());
+            throw new Refused(503, ErrorText.of(failed), List.of());
         }
     }
 }

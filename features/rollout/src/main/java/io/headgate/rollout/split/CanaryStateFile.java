@@ -1,6 +1,7 @@
 package io.headgate.rollout.split;
 
 import io.headgate.base.Attempt;
+import io.headgate.base.ErrorText;
 import io.headgate.base.Json;
 import io.headgate.base.PrivateFiles;
 import java.io.IOException;
@@ -68,7 +69,7 @@ final class CanaryStateFile {
                 LOG.warn(
                         "cannot write the state file {}: {}; a restart would lose the states of the canaries",
                         file,
-                        e.toString());
+                        ErrorText.of(e));
             }
             isFailing = true;
         }

@@ -1,6 +1,7 @@
 package io.headgate.steering.node;
 
 import io.headgate.admin.AdminServer.Refused;
+import io.headgate.base.ErrorText;
 import io.headgate.dns.measured.MeasuredMap;
 import io.headgate.steering.status.SteeringRoutes.MapActionResult;
 import io.headgate.steering.store.MapCopy;
@@ -129,7 +130,7 @@ record MapActions(MapRepository repository, ServedMap own, String by) {
         } catch (IOException e) {
             throw new Refused(
                     409,
-                    "version " + source.number() + " of map " + name() + " is unreadable: " + e.getMessage(),
+                    "version " + source.number() + " of map " + name() + " is unreadable: " + ErrorText.of(e),
                     List.of());
         }
     }

@@ -1,6 +1,6 @@
 package io.headgate.steering.node;
 
-import io.headgate.base.Attempt;
+import io.headgate.base.ErrorText;
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.fleet.store.StoreAddress;
 import io.headgate.fleet.store.StoreFollower;
@@ -25,7 +25,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -127,7 +126,7 @@ final class MapFollower implements AutoCloseable {
                 served.adopt(name, next);
                 announce(name, before.head(), head);
             } catch (IOException e) {
-                unreadable = e.getMessage();
+                unreadable = ErrorText.of(e);
             }
         }
         String keeps = "this node keeps version " + before.version().number() + ", because ";
@@ -160,10 +159,9 @@ final class MapFollower implements AutoCloseable {
 
     /** Omits the name of a temporary file, which would make each attempt a new problem. */
     private static String reasonOf(IOException failure) {
-        return failure instanceof FileSystemException ofFile
-                ? Objects.requireNonNullElse(
-                        ofFile.getReason(), ofFile.getClass().getSimpleName())
-                : Attempt.reason(failure);
+        return failure instanceof FileSystemException ofFile && ofFile.getFile() != null
+                ? ErrorText.of(Path.of(ofFile.getFile()), failure)
+                : ErrorText.of(failure);
     }
 
     /** Clocks may differ, so the leader's time is used only for a summary that this node has not seen arrive. */

@@ -6,6 +6,7 @@ import io.headgate.admin.AdminRoute.Parameter;
 import io.headgate.admin.AdminServer.Answer;
 import io.headgate.admin.AdminServer.Refused;
 import io.headgate.admin.AdminServer.Request;
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.model.AdminRole;
 import io.headgate.dns.wire.IpAddress;
 import io.headgate.dns.wire.IpPrefix;
@@ -135,7 +136,7 @@ final class SteeringApi {
         try {
             return Answer.json(200, work.run(running, map));
         } catch (Unavailable | AbortedException | RefusedException | IOException failed) {
-            throw new Refused(503, String.valueOf(failed.getMessage()), List.of());
+            throw new Refused(503, ErrorText.of(failed), List.of());
         }
     }
 

@@ -1,7 +1,7 @@
 package io.headgate.steering.node;
 
 import io.headgate.admin.AdminRoute;
-import io.headgate.base.Attempt;
+import io.headgate.base.ErrorText;
 import io.headgate.component.NodeComponent;
 import io.headgate.component.NodeContext;
 import io.headgate.component.StatusRows;
@@ -124,7 +124,7 @@ public final class SteeringComponent implements NodeComponent {
             try {
                 abandoned.delete(configured, Instant.now());
             } catch (IOException e) {
-                throw new UncheckedIOException("cannot delete removed maps: " + Attempt.reason(e), e);
+                throw new UncheckedIOException("cannot delete removed maps: " + ErrorText.of(e), e);
             }
         });
         executor.shutdown();

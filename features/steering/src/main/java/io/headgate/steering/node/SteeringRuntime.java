@@ -1,6 +1,6 @@
 package io.headgate.steering.node;
 
-import io.headgate.base.Attempt;
+import io.headgate.base.ErrorText;
 import io.headgate.base.task.SupervisedTask;
 import io.headgate.component.NodeContext;
 import io.headgate.fleet.SharedConfigSource;
@@ -125,7 +125,7 @@ final class SteeringRuntime implements AutoCloseable {
                 .publish(
                         NodeEvent.Kind.PROBLEM,
                         "map " + name + ": cannot read the disk copy in " + directory.path() + ": "
-                                + Attempt.reason(cause)
+                                + ErrorText.of(cause)
                                 + ". The fallback map applies until this node has a published version.");
     }
 

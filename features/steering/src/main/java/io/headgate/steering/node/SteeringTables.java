@@ -1,6 +1,6 @@
 package io.headgate.steering.node;
 
-import io.headgate.base.Attempt;
+import io.headgate.base.ErrorText;
 import io.headgate.steering.status.MapEntryRow;
 import io.headgate.steering.status.MapVersionRow;
 import io.headgate.store.Unavailable;
@@ -40,7 +40,7 @@ final class SteeringTables {
                     rows.addAll(running.history(name));
                 }
             } catch (IOException e) {
-                throw new Unavailable(Unavailable.Reason.STOPPED, /* definite= */ true, Attempt.reason(e), e);
+                throw new Unavailable(Unavailable.Reason.STOPPED, /* definite= */ true, ErrorText.of(e), e);
             }
         }
         return rows;

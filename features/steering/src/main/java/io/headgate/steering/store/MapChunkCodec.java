@@ -1,5 +1,6 @@
 package io.headgate.steering.store;
 
+import io.headgate.base.ErrorText;
 import io.headgate.base.Sha256;
 import io.headgate.dns.measured.MapEntry;
 import io.headgate.dns.measured.MeasuredMap;
@@ -60,7 +61,7 @@ final class MapChunkCodec {
             writer.changes(from.networks(), to.networks(), PUT_NETWORK, REMOVE_NETWORK, writer::network);
             writer.changes(from.regions(), to.regions(), PUT_REGION, REMOVE_REGION, writer::sites);
         } catch (IOException e) {
-            throw new IllegalArgumentException("cannot encode the map: " + e.getMessage(), e);
+            throw new IllegalArgumentException("cannot encode the map: " + ErrorText.of(e), e);
         }
         writer.endChunk();
         return writer.chunks;

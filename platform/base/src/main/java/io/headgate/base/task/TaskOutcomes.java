@@ -1,6 +1,6 @@
 package io.headgate.base.task;
 
-import io.headgate.base.Attempt;
+import io.headgate.base.ErrorText;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -43,11 +43,14 @@ final class TaskOutcomes {
     }
 
     void failed(Object task, Throwable failure) {
-        String reason = Attempt.reason(failure);
+        String reason = ErrorText.oneLine(ErrorText.of(failure));
         count(task, reason);
         if (!(failure instanceof IOException) && mayLog()) {
             // The logger is looked up only here, because that would delay the start of a node.
-            LoggerFactory.getLogger(TaskSupervisor.class).error("task {} failed and continues: {}", name, reason);
+            LoggerFactory.getLogger(TaskSupervisor.class)
+                    .atError()
+                    .setCause(ErrorText.isBug(failure) ? failure : null)
+                    .log("task {} failed and continues: {}", name, reason);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.headgate.base.task;
 
-import io.headgate.base.Attempt;
+import io.headgate.base.ErrorText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -93,7 +93,7 @@ public final class TaskSupervisor {
             try {
                 work.run();
             } catch (IOException e) {
-                throw new UncheckedIOException(problem + ": " + Attempt.reason(e), e);
+                throw new UncheckedIOException(problem + ": " + ErrorText.of(e), e);
             }
         };
     }

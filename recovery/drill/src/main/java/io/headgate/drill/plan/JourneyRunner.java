@@ -1,5 +1,6 @@
 package io.headgate.drill.plan;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.yaml.TextFile;
 import io.headgate.probe.HttpStepResult;
 import io.headgate.probe.Journey;
@@ -24,7 +25,7 @@ public record JourneyRunner(DrillPlan plan) {
             try {
                 values.put(secret.getKey(), TextFile.read(secret.getValue()).strip());
             } catch (IOException e) {
-                throw new IOException("secrets." + secret.getKey() + ": cannot read the file: " + e, e);
+                throw new IOException("secrets." + secret.getKey() + ": cannot read the file: " + ErrorText.of(e), e);
             }
         }
         return journey.run(vantage, values);
@@ -39,7 +40,7 @@ public record JourneyRunner(DrillPlan plan) {
         try {
             return trouble(take(journey, vantage));
         } catch (IOException e) {
-            return e.getMessage();
+            return ErrorText.of(e);
         }
     }
 

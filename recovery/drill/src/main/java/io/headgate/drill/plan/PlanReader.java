@@ -1,5 +1,6 @@
 package io.headgate.drill.plan;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.read.AddressReader;
 import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
@@ -58,7 +59,7 @@ public final class PlanReader {
             }
             return read(file.toString(), TextFile.read(file), folderOf(file));
         } catch (IOException e) {
-            return unreadable(file, "cannot read the plan: " + e + ". headgate drill new generates one.");
+            return unreadable(file, "cannot read the plan: " + ErrorText.of(e) + ". headgate drill new generates one.");
         }
     }
 

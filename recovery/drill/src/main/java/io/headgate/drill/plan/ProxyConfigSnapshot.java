@@ -1,5 +1,6 @@
 package io.headgate.drill.plan;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.datastore.DataStoreConfig;
@@ -69,7 +70,7 @@ public record ProxyConfigSnapshot(Configuration configuration, String text, Path
                     folder == null ? Path.of("").toAbsolutePath() : folder,
                     0);
         } catch (IOException e) {
-            throw new ConfigRejectedException(List.of("Cannot read the proxy's configuration: " + e));
+            throw new ConfigRejectedException(List.of("Cannot read the proxy's configuration: " + ErrorText.of(e)));
         }
     }
 

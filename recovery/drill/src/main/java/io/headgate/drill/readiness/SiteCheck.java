@@ -1,6 +1,7 @@
 package io.headgate.drill.readiness;
 
 import io.headgate.base.AddressText;
+import io.headgate.base.ErrorText;
 import io.headgate.base.WildcardAddresses;
 import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.configuration.model.EndpointConfig;
@@ -115,7 +116,7 @@ final class SiteCheck {
                         "unreachable",
                         Severity.CRITICAL,
                         "sites." + site,
-                        place + " does not respond for " + host + ": " + e.getMessage(),
+                        place + " does not respond for " + host + ": " + ErrorText.of(e),
                         "check that the proxy is running there, and that this machine can reach it",
                         "address",
                         place,

@@ -1,5 +1,6 @@
 package io.headgate.drill.readiness;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.EndpointConfig;
 import io.headgate.configuration.model.PoolConfig;
@@ -56,7 +57,7 @@ final class VersionCheck {
                     "version-unknown",
                     Severity.WARNING,
                     "versions." + name,
-                    String.valueOf(unknown.getMessage()),
+                    ErrorText.of(unknown),
                     "check that both sites report their version"));
             return;
         }
@@ -112,7 +113,7 @@ final class VersionCheck {
             return Objects.requireNonNull(step.take(plan.vantage()).get(VERSION))
                     .strip();
         } catch (IOException e) {
-            throw new IOException(endpoint + ": " + e.getMessage(), e);
+            throw new IOException(endpoint + ": " + ErrorText.of(e), e);
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.headgate.drill.rehearsal;
 
 import io.headgate.base.AddressText;
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.yaml.ConfigProblem;
@@ -230,7 +231,7 @@ public final class Rehearsal {
             return bubble.entrance(inside);
         } catch (IOException e) {
             throw new IllegalStateException(
-                    "cannot forward a port into the sandbox to " + inside + ": " + e.getMessage(), e);
+                    "cannot forward a port into the sandbox to " + inside + ": " + ErrorText.of(e), e);
         }
     }
 
@@ -290,7 +291,7 @@ public final class Rehearsal {
                     "front-door-not-ready",
                     Severity.CRITICAL,
                     "configuration",
-                    String.valueOf(e.getMessage()),
+                    ErrorText.of(e),
                     "correct the configuration, and make its files readable by this user"));
         }
     }
@@ -348,7 +349,7 @@ public final class Rehearsal {
                 "store-not-copied",
                 Severity.CRITICAL,
                 "stores." + name,
-                String.valueOf(e.getMessage()),
+                ErrorText.of(e),
                 "check the data store at the target site, and its copies settings in the plan");
     }
 

@@ -1,5 +1,6 @@
 package io.headgate.drill.rehearsal;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.drill.plan.RunKind;
 import io.headgate.drill.plan.RunbookStep;
@@ -127,7 +128,7 @@ final class RunbookRehearsal {
                             words + (skipsCommand ? " (the command in requires or ensures was not run)" : ""))
                     : new StepOutcome.Failed("ensures: " + problem);
         } catch (DataStoreException | ConfigRejectedException | IOException e) {
-            return new StepOutcome.Failed(String.valueOf(e.getMessage()));
+            return new StepOutcome.Failed(ErrorText.of(e));
         }
     }
 

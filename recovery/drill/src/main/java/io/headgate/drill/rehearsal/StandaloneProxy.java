@@ -2,6 +2,7 @@ package io.headgate.drill.rehearsal;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.headgate.base.ErrorText;
 import io.headgate.base.Json;
 import io.headgate.configuration.filter.probe.ProbeFilterType;
 import io.headgate.configuration.model.EndpointAddress;
@@ -159,7 +160,7 @@ final class StandaloneProxy implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            last.add(e.toString());
+            last.add(ErrorText.of(e));
         }
         found.add("the process exited: " + String.join(" / ", last));
     }

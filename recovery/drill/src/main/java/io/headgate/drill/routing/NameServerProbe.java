@@ -1,6 +1,7 @@
 package io.headgate.drill.routing;
 
 import io.headgate.base.AddressText;
+import io.headgate.base.ErrorText;
 import io.headgate.drill.report.RoutingCheck;
 import io.headgate.drill.report.RoutingCheck.Status;
 import io.headgate.proxy.resolve.HostNameResolver;
@@ -42,7 +43,7 @@ record NameServerProbe(String server, Origin origin, List<InetSocketAddress> add
                     return new RoutingCheck(server, Status.STALE, problem.get());
                 }
             } catch (IOException e) {
-                unanswered.add(String.valueOf(e.getMessage()));
+                unanswered.add(ErrorText.of(e));
             }
         }
         if (!unanswered.isEmpty()) {

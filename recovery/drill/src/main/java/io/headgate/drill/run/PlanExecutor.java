@@ -1,5 +1,6 @@
 package io.headgate.drill.run;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.drill.plan.DrillPlan;
@@ -104,7 +105,7 @@ public final class PlanExecutor implements StepExecutor, AutoCloseable {
                 case UNDO -> undo(order);
             };
         } catch (DataStoreException | ConfigRejectedException | IOException failed) {
-            return new StepOutcome.Failed(String.valueOf(failed.getMessage()));
+            return new StepOutcome.Failed(ErrorText.of(failed));
         }
     }
 
@@ -292,7 +293,7 @@ public final class PlanExecutor implements StepExecutor, AutoCloseable {
             PlanCommandRunner.Result result = PlanCommandRunner.run(gate.command(), variables(run), limit);
             return result.exitCode() == 0 ? null : gate.command().getFirst() + ": " + result.words();
         } catch (IOException e) {
-            return e.getMessage();
+            return ErrorText.of(e);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.headgate.failover.fencing;
 
-import io.headgate.base.FileErrors;
+import io.headgate.base.ErrorText;
 import io.headgate.failover.CommandHost.Script;
 import io.headgate.failover.DataStoreException;
 import io.headgate.failover.DataStoreException.Kind;
@@ -176,7 +176,7 @@ final class FencingWatchdog {
         } catch (IOException e) {
             throw new DataStoreException(
                     Kind.SETUP,
-                    "cannot write " + file + ": " + FileErrors.reason(file, e)
+                    "cannot write " + file + ": " + ErrorText.of(file, e)
                             + ". The fencing agent needs write access to that directory.",
                     e);
         }
@@ -204,7 +204,7 @@ final class FencingWatchdog {
         try {
             Files.deleteIfExists(file);
         } catch (IOException e) {
-            throw new DataStoreException(Kind.SETUP, file + ": " + FileErrors.reason(file, e), e);
+            throw new DataStoreException(Kind.SETUP, file + ": " + ErrorText.of(file, e), e);
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.headgate.failover.fencing;
 
 import io.headgate.base.DurableFiles;
-import io.headgate.base.FileErrors;
+import io.headgate.base.ErrorText;
 import io.headgate.failover.DataStoreException;
 import io.headgate.failover.WriterVersion;
 import java.io.IOException;
@@ -74,7 +74,7 @@ final class WriterVersionFile {
     private static DataStoreException failure(String action, Path file, IOException e) {
         return new DataStoreException(
                 DataStoreException.Kind.SETUP,
-                "cannot " + action + " " + file + ": " + FileErrors.reason(file, e)
+                "cannot " + action + " " + file + ": " + ErrorText.of(file, e)
                         + ". The fencing agent needs access to that directory.",
                 e);
     }

@@ -2,6 +2,7 @@ package io.headgate.failover.patroni;
 
 import io.headgate.apiclient.BlockingHttpClient;
 import io.headgate.apiclient.OutboundProxySource;
+import io.headgate.base.ErrorText;
 import io.headgate.failover.DataStoreException;
 import io.headgate.failover.DataStoreException.Kind;
 import io.headgate.failover.PatroniAccess;
@@ -138,7 +139,7 @@ final class PatroniApi implements AutoCloseable {
             throw new DataStoreException(Kind.TIME, "the request to " + member + path + " was interrupted");
         } catch (IOException e) {
             throw new DataStoreException(
-                    Kind.UNREACHABLE, member + path + ": no complete response: " + e.getMessage(), e);
+                    Kind.UNREACHABLE, member + path + ": no complete response: " + ErrorText.of(e), e);
         }
     }
 
@@ -171,7 +172,7 @@ final class PatroniApi implements AutoCloseable {
                             certificate == null ? null : CertifiedKey.read(certificate, access.key()));
         } catch (IOException | NoSuchAlgorithmException e) {
             throw new DataStoreException(
-                    Kind.SETUP, "cannot load the TLS files for Patroni's REST API: " + e.getMessage(), e);
+                    Kind.SETUP, "cannot load the TLS files for Patroni's REST API: " + ErrorText.of(e), e);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.headgate.failover.postgres;
 
-import io.headgate.base.FileErrors;
+import io.headgate.base.ErrorText;
 import io.headgate.failover.CommandHost;
 import io.headgate.failover.CommandHost.Script;
 import io.headgate.failover.CopyDirectories;
@@ -178,7 +178,7 @@ public final class PostgresCopy {
         try {
             return Files.getFileStore(there).getUsableSpace();
         } catch (IOException e) {
-            throw new DataStoreException(Kind.SETUP, there + ": " + FileErrors.reason(there, e), e);
+            throw new DataStoreException(Kind.SETUP, there + ": " + ErrorText.of(there, e), e);
         }
     }
 
@@ -348,7 +348,7 @@ public final class PostgresCopy {
         try (var socket = new ServerSocket(0, 1, InetAddress.ofLiteral(place.address()))) {
             return socket.getLocalPort();
         } catch (IOException e) {
-            throw new DataStoreException(Kind.SETUP, place.address() + ": " + e.getMessage(), e);
+            throw new DataStoreException(Kind.SETUP, place.address() + ": " + ErrorText.of(e), e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.headgate.failover.postgres;
 
+import io.headgate.base.ErrorText;
 import io.headgate.failover.CommandHost;
 import io.headgate.failover.DataStoreException;
 import io.headgate.failover.DataStoreException.Kind;
@@ -266,7 +267,8 @@ public final class PostgresDiscovery {
                 Files.delete(file);
             }
         } catch (IOException e) {
-            throw new DataStoreException(Kind.SETUP, "Could not write a temporary password file: " + e, e);
+            throw new DataStoreException(
+                    Kind.SETUP, "Could not write a temporary password file: " + ErrorText.of(e), e);
         }
     }
 

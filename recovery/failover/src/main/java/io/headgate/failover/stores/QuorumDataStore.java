@@ -3,6 +3,7 @@ package io.headgate.failover.stores;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.headgate.base.ErrorText;
 import io.headgate.etcd.EtcdAccessDenied;
 import io.headgate.etcd.EtcdConnection;
 import io.headgate.etcd.EtcdMethods;
@@ -117,7 +118,7 @@ final class QuorumDataStore implements DataStore {
         try {
             return EtcdConnection.to(endpoint.getHost(), endpoint.getPort(), spec.tls(), spec.login());
         } catch (IOException e) {
-            throw new DataStoreException(Kind.SETUP, name + ": " + e.getMessage(), e);
+            throw new DataStoreException(Kind.SETUP, name + ": " + ErrorText.of(e), e);
         }
     }
 
@@ -141,7 +142,7 @@ final class QuorumDataStore implements DataStore {
         Throwable cause = status.getCause();
         return status.getCode()
                 + (status.getDescription() == null ? "" : ": " + status.getDescription())
-                + (cause == null ? "" : ": " + cause.getMessage());
+                + (cause == null ? "" : ": " + ErrorText.of(cause));
     }
 
     private List<URI> endpoints(String site) {
@@ -398,7 +399,7 @@ final class QuorumDataStore implements DataStore {
         } catch (StatusRuntimeException e) {
             throw new DataStoreException(Kind.UNREACHABLE, member.endpoint() + ": " + reason(e.getStatus()), e);
         } catch (IOException e) {
-            throw new DataStoreException(Kind.FAILED, backup + ": " + e.getMessage(), e);
+            throw new DataStoreException(Kind.FAILED, backup + ": " + ErrorText.of(e), e);
         }
     }
 

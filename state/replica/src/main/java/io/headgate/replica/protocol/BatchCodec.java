@@ -1,5 +1,6 @@
 package io.headgate.replica.protocol;
 
+import io.headgate.base.ErrorText;
 import io.headgate.replica.protocol.CommandBatch.Content;
 import io.headgate.store.Bytes;
 import io.headgate.store.CommandCodec;
@@ -99,7 +100,7 @@ public final class BatchCodec {
             List<Content> known = localContents.apply(id);
             return new CommandBatch(id, timeMillis, known == null ? decodeContents(from) : known);
         } catch (BufferUnderflowException | IllegalArgumentException e) {
-            throw new MalformedDataException("malformed batch: " + e);
+            throw new MalformedDataException("malformed batch: " + ErrorText.of(e));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.headgate.replica.protocol;
 
+import io.headgate.base.ErrorText;
 import io.headgate.consensus.Ballot;
 import io.headgate.consensus.FaultyVote;
 import io.headgate.consensus.LogEntry;
@@ -330,7 +331,7 @@ public final class PeerCodec {
             }
             return message;
         } catch (IndexOutOfBoundsException | IllegalArgumentException | CodecException e) {
-            throw new MalformedDataException("malformed peer message: " + e);
+            throw new MalformedDataException("malformed peer message: " + ErrorText.of(e));
         }
     }
 

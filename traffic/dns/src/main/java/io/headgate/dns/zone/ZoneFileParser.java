@@ -337,7 +337,7 @@ final class ZoneFileParser {
         try {
             read(text);
         } catch (IOException e) {
-            throw new IllegalArgumentException("cannot read zone file " + text.name() + ": " + e, e);
+            throw new IllegalArgumentException("cannot read zone file " + text.name() + ": " + e.getMessage(), e);
         } finally {
             parts.add(new Part(nextPlace, here.text(), fields.line(0)));
             field = fileField;

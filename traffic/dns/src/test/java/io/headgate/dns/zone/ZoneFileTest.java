@@ -252,7 +252,7 @@ public class ZoneFileTest {
         assertThat(problems(files))
                 .containsExactly(
                         "more:3:6 MX preference: mail (expected: 0..65535)",
-                        "zone:5:10 cannot read zone file gone: java.io.FileNotFoundException: gone",
+                        "zone:5:10 cannot read zone file gone: gone",
                         "zone:6:5 A address: 192.0.2 (expected: an IPv4 address)",
                         "round:1:10 zone includes itself. Remove the $INCLUDE cycle.");
         assertThat(problems(Map.of("zone", HEAD + "$INCLUDE more\nb CNAME c\n", "more", "\nb A 192.0.2.1\n")))

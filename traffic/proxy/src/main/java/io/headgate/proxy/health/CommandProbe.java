@@ -3,6 +3,7 @@ package io.headgate.proxy.health;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.headgate.base.AddressText;
+import io.headgate.base.ErrorText;
 import io.headgate.proxy.upstream.Pool.HealthCheck;
 import io.headgate.subprocess.ProcessFamily;
 import java.io.File;
@@ -72,7 +73,7 @@ final class CommandProbe {
         try {
             return run();
         } catch (IOException e) {
-            return String.valueOf(e.getMessage());
+            return ErrorText.of(e);
         } finally {
             RUNNING.release();
         }

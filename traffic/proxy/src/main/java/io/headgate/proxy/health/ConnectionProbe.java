@@ -2,12 +2,12 @@ package io.headgate.proxy.health;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.headgate.base.ErrorText;
 import io.headgate.preamble.ProxyProtocolHeader;
 import io.headgate.proxy.cgi.CgiProbeCodec;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.resolve.EndpointDestination;
 import io.headgate.proxy.script.ScriptRun;
-import io.headgate.proxy.upstream.ConnectFailureText;
 import io.headgate.proxy.upstream.Pool;
 import io.headgate.proxy.upstream.Pool.HealthCheck;
 import io.headgate.proxy.upstream.ProxiedAddresses;
@@ -130,7 +130,7 @@ final class ConnectionProbe {
         ChannelFuture ready = tls == null ? connected : UpstreamChannelInitializer.afterHandshake(connected);
         ready.addListener(_ -> {
             if (!ready.isSuccess()) {
-                probe.finish(ConnectFailureText.of(ready.cause()));
+                probe.finish(ErrorText.of(ready.cause()));
                 return;
             }
             switch (kind) {
@@ -201,7 +201,7 @@ final class ConnectionProbe {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            finish(ConnectFailureText.of(cause));
+            finish(ErrorText.of(cause));
         }
     }
 
@@ -319,7 +319,7 @@ final class ConnectionProbe {
         protected void channelRead0(ChannelHandlerContext context, HttpObject part) throws IOException {
             if (!part.decoderResult().isSuccess()) {
                 finish("malformed response: "
-                        + ConnectFailureText.of(part.decoderResult().cause()));
+                        + ErrorText.of(part.decoderResult().cause()));
                 return;
             }
             if (part instanceof HttpResponse response) {
@@ -365,7 +365,7 @@ final class ConnectionProbe {
             if (opened.isSuccess()) {
                 request.accept((Http2StreamChannel) opened.getNow());
             } else {
-                finish(ConnectFailureText.of(opened.cause()));
+                finish(ErrorText.of(opened.cause()));
             }
         });
     }
@@ -430,7 +430,7 @@ final class ConnectionProbe {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            finish(ConnectFailureText.of(cause));
+            finish(ErrorText.of(cause));
         }
     }
 

@@ -2,9 +2,9 @@ package io.headgate.proxy.health;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.headgate.base.ErrorText;
 import io.headgate.dns.wire.AddressQuery;
 import io.headgate.proxy.io.IoTransport;
-import io.headgate.proxy.upstream.ConnectFailureText;
 import io.headgate.proxy.upstream.Pool.HealthCheck;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBufUtil;
@@ -18,7 +18,6 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DatagramPacket;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.PortUnreachableException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
@@ -75,7 +74,7 @@ final class DatagramProbe extends SimpleChannelInboundHandler<DatagramPacket> {
                     codeName(code) + " for " + query.name() + " (expected: NOERROR)";
             };
         } catch (IOException e) {
-            return "malformed DNS response: " + e.getMessage();
+            return "malformed DNS response: " + ErrorText.of(e);
         }
     }
 
@@ -117,7 +116,7 @@ final class DatagramProbe extends SimpleChannelInboundHandler<DatagramPacket> {
                                 Unpooled.wrappedBuffer(request),
                                 connected.channel().voidPromise());
             } else {
-                failure.complete(ConnectFailureText.of(connected.cause()));
+                failure.complete(ErrorText.of(connected.cause()));
             }
         });
         var _ = failure.thenAcceptAsync(
@@ -138,6 +137,6 @@ final class DatagramProbe extends SimpleChannelInboundHandler<DatagramPacket> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        failure.complete(cause instanceof PortUnreachableException ? "port unreachable" : ConnectFailureText.of(cause));
+        failure.complete(ErrorText.of(cause));
     }
 }

@@ -1,5 +1,6 @@
 package io.headgate.proxy.io;
 
+import io.headgate.base.ErrorText;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
@@ -89,7 +90,7 @@ public enum IoTransport {
         }
         // Netty tries a second file name, and attaches the failure with the real one as suppressed.
         Throwable cause = Epoll.unavailabilityCause();
-        var causes = new StringJoiner("; ").add(cause.toString());
+        var causes = new StringJoiner("; ").add(ErrorText.of(cause));
         for (Throwable suppressed : cause.getSuppressed()) {
             if (suppressed.getMessage() != null) {
                 causes.add(suppressed.getMessage());

@@ -3,6 +3,7 @@ package io.headgate.proxy.l4;
 import io.headgate.balance.BalancingPolicy;
 import io.headgate.balance.EndpointOutcome;
 import io.headgate.balance.TriedEndpoints;
+import io.headgate.base.ErrorText;
 import io.headgate.preamble.ProxyProtocolHeader;
 import io.headgate.proxy.io.TcpKeepAlive;
 import io.headgate.proxy.io.TcpSyscalls;
@@ -17,7 +18,6 @@ import io.headgate.proxy.tls.HandshakeFailures;
 import io.headgate.proxy.tls.TcpTermination;
 import io.headgate.proxy.tls.TlsStream;
 import io.headgate.proxy.upstream.ConnectErrors;
-import io.headgate.proxy.upstream.ConnectFailureText;
 import io.headgate.proxy.upstream.ConnectionPool;
 import io.headgate.proxy.upstream.FullBacklog;
 import io.headgate.proxy.upstream.Pool;
@@ -350,7 +350,7 @@ public final class TcpRelay extends TimerWheel.Timer
             endpoint = connecting;
             connecting.register(worker);
         } catch (IOException e) {
-            connectFailed(ConnectErrors.describe(e), nowNanos);
+            connectFailed(ErrorText.of(e), nowNanos);
         }
     }
 
@@ -364,7 +364,7 @@ public final class TcpRelay extends TimerWheel.Timer
                 triedAddresses--;
                 worker.wheel().arm(this, nowNanos + FullBacklog.delayNanos(nowNanos - connectStartNanos));
             } else {
-                connectFailed(ConnectErrors.describe(e), nowNanos);
+                connectFailed(ErrorText.of(e), nowNanos);
             }
             return;
         }
@@ -552,7 +552,7 @@ public final class TcpRelay extends TimerWheel.Timer
                 return;
             }
         } catch (IOException e) {
-            endpointHandshakeFailed(ConnectFailureText.of(e));
+            endpointHandshakeFailed(ErrorText.of(e));
             return;
         }
         startPassing(/* proxyHeader= */ null, System.nanoTime());
@@ -663,7 +663,7 @@ public final class TcpRelay extends TimerWheel.Timer
         // In TLS 1.3, an endpoint rejects the pool's certificate only after the handshake. An alert that follows our
         // FIN is no news: OpenSSL sends one if the client has omitted close_notify.
         if (to == client && tls != null && tls.failure() != null && !from.outputEnded()) {
-            reportEndpointTls(ConnectFailureText.of(tls.failure()));
+            reportEndpointTls(ErrorText.of(tls.failure()));
         }
         end(to, /* reset= */ true, System.nanoTime());
     }

@@ -1,6 +1,7 @@
 package io.headgate.proxy.resolve;
 
 import io.headgate.base.AddressText;
+import io.headgate.base.ErrorText;
 import io.headgate.base.WildcardAddresses;
 import io.headgate.dns.wire.AddressQuery;
 import io.headgate.dns.wire.AddressQuery.Answer;
@@ -80,7 +81,7 @@ final class AddressLookup {
                 } catch (SocketTimeoutException _) {
                     problem = name + ": no response from DNS server " + AddressText.of(server);
                 } catch (IOException e) {
-                    problem = name + ": " + AddressText.of(server) + ": " + e.getMessage();
+                    problem = name + ": " + AddressText.of(server) + ": " + ErrorText.of(e);
                 }
                 if (found.size() == Family.values().length || hasAddresses()) {
                     return result();

@@ -1,6 +1,7 @@
 package io.headgate.proxy.resolve;
 
 import io.headgate.base.AddressText;
+import io.headgate.base.ErrorText;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -171,7 +172,7 @@ public final class ResolvedHost {
             return lookup.get();
         } catch (RuntimeException | Error e) {
             log.warn("Could not resolve {}", name, e);
-            return LookupResult.inconclusive(name + ": " + e);
+            return LookupResult.inconclusive(name + ": " + ErrorText.of(e));
         }
     }
 

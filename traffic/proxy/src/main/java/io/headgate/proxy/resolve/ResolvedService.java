@@ -1,5 +1,6 @@
 package io.headgate.proxy.resolve;
 
+import io.headgate.base.ErrorText;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -81,7 +82,7 @@ public final class ResolvedService {
         try {
             return lookup.get();
         } catch (RuntimeException e) {
-            return new ServiceLookup.Result.Inconclusive(e.toString());
+            return new ServiceLookup.Result.Inconclusive(ErrorText.of(e));
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.headgate.proxy.resolve;
 
 import io.headgate.base.AddressText;
+import io.headgate.base.ErrorText;
 import io.headgate.dns.wire.ServiceQuery;
 import io.headgate.dns.wire.ServiceQuery.Response;
 import java.io.IOException;
@@ -79,7 +80,7 @@ final class ServiceLookup {
                 } catch (SocketTimeoutException _) {
                     problem = "no response from " + server;
                 } catch (IOException e) {
-                    problem = server + ": " + (e.getMessage() == null ? "no connection" : e.getMessage());
+                    problem = server + ": " + ErrorText.of(e);
                 }
             }
         }

@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static java.util.Objects.requireNonNull;
 
+import io.headgate.base.ErrorText;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -154,7 +155,7 @@ final class SpoolFile {
             long dueNanos = nextWarningNanos.get();
             if (nowNanos - dueNanos >= 0
                     && nextWarningNanos.compareAndSet(dueNanos, nowNanos + WARNING_INTERVAL_NANOS)) {
-                log.warn("cannot buffer a body in {}: {}", storage.directory(), e.toString());
+                log.warn("cannot buffer a body in {}: {}", storage.directory(), ErrorText.of(e));
             }
             return false;
         }

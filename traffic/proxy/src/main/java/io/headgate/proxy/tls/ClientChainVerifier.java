@@ -1,5 +1,6 @@
 package io.headgate.proxy.tls;
 
+import io.headgate.base.ErrorText;
 import io.headgate.pki.CertificateText;
 import io.headgate.pki.DerValue;
 import io.headgate.proxy.filter.ClientIdentity;
@@ -105,8 +106,7 @@ final class ClientChainVerifier {
         } catch (ClientCertificateException e) {
             throw e;
         } catch (GeneralSecurityException | IOException e) {
-            throw new ClientCertificateException(
-                    TlsRejection.CLIENT_CERTIFICATE_UNTRUSTED, String.valueOf(e.getMessage()));
+            throw new ClientCertificateException(TlsRejection.CLIENT_CERTIFICATE_UNTRUSTED, ErrorText.of(e));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.headgate.proxy.tls;
 
+import io.headgate.base.ErrorText;
 import io.headgate.proxy.stats.TlsRejection;
 import io.headgate.proxy.tls.HandshakePlanner.Plan;
 import io.netty.buffer.ByteBuf;
@@ -154,7 +155,7 @@ public final class ClientHelloHandler extends AbstractSniHandler<HandshakePlanne
         try {
             follow(context, plan.getNow());
         } catch (SSLException e) {
-            log.warn("Cannot use a certificate: {}", e.getMessage());
+            log.warn("Cannot use a certificate: {}", ErrorText.of(e));
             reject(context, TlsRejection.OTHER);
         }
     }

@@ -1,5 +1,6 @@
 package io.headgate.proxy.tls;
 
+import io.headgate.base.ErrorText;
 import io.headgate.pki.CertifiedKey;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
@@ -82,7 +83,7 @@ final class ServerCertificate {
             }
             return ServerContexts.create(key, parameters, clientAuth);
         } catch (RuntimeException e) {
-            throw new SSLException("cannot create a TLS context: " + e.getMessage(), e);
+            throw new SSLException("cannot create a TLS context: " + ErrorText.of(e), e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.headgate.proxy.tls;
 
+import io.headgate.base.ErrorText;
 import io.headgate.pki.CertificateIssuer;
 import io.headgate.pki.CertifiedKey;
 import io.netty.util.ReferenceCountUtil;
@@ -109,7 +110,7 @@ public final class ServerTls {
         try {
             return CertificateIssuer.selfSigned("invalid", List.of("invalid"), Instant.now(), Duration.ZERO);
         } catch (GeneralSecurityException e) {
-            throw new IOException("cannot generate a key: " + e.getMessage(), e);
+            throw new IOException("cannot generate a key: " + ErrorText.of(e), e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.headgate.proxy.tls;
 
+import io.headgate.base.ErrorText;
 import io.headgate.proxy.stats.TlsRejection;
 import io.headgate.proxy.tls.HandshakePlanner.Plan;
 import io.netty.buffer.ByteBufAllocator;
@@ -59,7 +60,7 @@ public record TcpTermination(ServerTls tls, Set<String> managedNames) {
         try {
             return follow(plan, received, allocator);
         } catch (SSLException e) {
-            log.warn("Cannot use a certificate: {}", e.getMessage());
+            log.warn("Cannot use a certificate: {}", ErrorText.of(e));
             return new Start.Rejected(TlsRejection.OTHER);
         }
     }

@@ -1,5 +1,6 @@
 package io.headgate.proxy.upstream;
 
+import io.headgate.base.ErrorText;
 import io.headgate.proxy.resolve.AddressSelector;
 import io.headgate.proxy.resolve.AddressSelector.AddressState;
 import io.netty.buffer.Unpooled;
@@ -83,7 +84,7 @@ final class Dialer {
                                 FullBacklog.delayNanos(System.nanoTime() - startNanos),
                                 TimeUnit.NANOSECONDS);
             } else {
-                error = ConnectErrors.describe(connected.cause());
+                error = ErrorText.of(connected.cause());
                 addresses.refused(address, System.nanoTime());
                 addresses.closed(address);
                 next();
@@ -103,7 +104,7 @@ final class Dialer {
             if (sent.isSuccess()) {
                 accepted(sent, address);
             } else {
-                error = ConnectErrors.describe(sent.cause());
+                error = ErrorText.of(sent.cause());
                 owner.reportConnectError(error);
                 abandon(channel, address);
             }
@@ -132,7 +133,7 @@ final class Dialer {
                 owner.connectEnded(/* error= */ null, /* timedOut= */ false);
                 outcome.connected(channel, address);
             } else {
-                error = "TLS handshake failed: " + ConnectFailureText.of(ready.cause());
+                error = "TLS handshake failed: " + ErrorText.of(ready.cause());
                 abandon(channel, address);
             }
         });

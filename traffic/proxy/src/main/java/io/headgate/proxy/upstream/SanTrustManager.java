@@ -2,6 +2,7 @@ package io.headgate.proxy.upstream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.headgate.base.ErrorText;
 import io.headgate.pki.CertificateHostMatcher;
 import io.headgate.pki.SanType;
 import java.io.IOException;
@@ -43,7 +44,7 @@ final class SanTrustManager extends X509ExtendedTrustManager {
             factory.init(store);
             return new SanTrustManager((X509ExtendedTrustManager) factory.getTrustManagers()[0], sans);
         } catch (GeneralSecurityException e) {
-            throw new IOException("cannot use the CA certificates: " + e.getMessage(), e);
+            throw new IOException("cannot use the CA certificates: " + ErrorText.of(e), e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.headgate.proxy.upstream;
 
+import io.headgate.base.ErrorText;
 import io.headgate.proxy.io.HttpChannelOptions;
 import io.headgate.proxy.io.UnixEndOfInput;
 import io.netty.channel.Channel;
@@ -49,7 +50,7 @@ public final class UpstreamChannelInitializer extends ChannelInitializer<Channel
     /** Records why TLS failed, because the waiting request only sees a generic connect failure. */
     private void recordHandshakeFailure(SslHandler ssl, UpstreamTls tls) {
         if (!ssl.handshakeFuture().isSuccess()) {
-            tls.failed(address, ConnectFailureText.of(ssl.handshakeFuture().cause()));
+            tls.failed(address, ErrorText.of(ssl.handshakeFuture().cause()));
         } else if (pool.protocol() == Pool.Protocol.HTTP2 && !negotiatedHttp2(ssl)) {
             tls.failed(address, WITHOUT_HTTP2);
         }
@@ -66,7 +67,7 @@ public final class UpstreamChannelInitializer extends ChannelInitializer<Channel
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             if (cause instanceof DecoderException && cause.getCause() instanceof SSLException) {
-                tls.failed(address, ConnectFailureText.of(cause));
+                tls.failed(address, ErrorText.of(cause));
             }
             context.fireExceptionCaught(cause);
         }

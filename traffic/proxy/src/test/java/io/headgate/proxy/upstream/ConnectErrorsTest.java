@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.headgate.proxy.stats.ProxyEvent;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.SnapshotBuilder;
-import java.io.FileNotFoundException;
-import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -31,13 +29,5 @@ class ConnectErrorsTest {
                     .containsExactly(new ProxyEvent.ConnectFailed(
                             SnapshotBuilder.POOL, SnapshotBuilder.idOf(address), "Connection refused"));
         }
-    }
-
-    @Test
-    void errorsOfUnixSocketsAreDescribedInTheSystemsWords() {
-        assertThat(ConnectErrors.describe(new FileNotFoundException())).isEqualTo("No such file or directory");
-        assertThat(ConnectErrors.describe(
-                        new ConnectException("connect(..) failed with error(-13): Permission denied")))
-                .isEqualTo("Permission denied");
     }
 }

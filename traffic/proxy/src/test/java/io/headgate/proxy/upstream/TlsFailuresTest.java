@@ -63,7 +63,7 @@ class TlsFailuresTest {
     void anEndpointThatSpeaksNoTlsIsTold() throws Exception {
         try (ScriptedEndpoint endpoint =
                 new ScriptedEndpoint((_, wire) -> wire.send("HTTP/1.1 400 Bad Request\r\n\r\n"))) {
-            assertThat(whyNot(endpoint.address(), SHOP.http2Client())).isEqualTo("the endpoint does not speak TLS");
+            assertThat(whyNot(endpoint.address(), SHOP.http2Client())).isEqualTo("the peer does not speak TLS");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.headgate.cli.cluster.check;
 
 import io.grpc.StatusRuntimeException;
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.member.StoreText;
 import java.time.Duration;
@@ -42,7 +43,7 @@ final class ParallelReads implements AutoCloseable {
         return switch (failure) {
             case StatusRuntimeException call -> StoreText.reason(call.getStatus());
             case ConfigRejectedException rejected -> rejected.reasons().getFirst();
-            default -> Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+            default -> ErrorText.of(failure);
         };
     }
 

@@ -1,5 +1,6 @@
 package io.headgate.cli.cluster.seed;
 
+import io.headgate.base.ErrorText;
 import io.headgate.certificates.storage.CertificateTransfer;
 import io.headgate.configuration.file.CarriedFiles;
 import io.headgate.configuration.objects.ConfigFiles;
@@ -44,7 +45,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -145,10 +145,7 @@ public final class StagedStore implements AutoCloseable {
         try {
             return request.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException e) {
-            throw new IOException(
-                    "the store failed: "
-                            + Objects.requireNonNullElse(e.getCause(), e).getMessage(),
-                    e);
+            throw new IOException("the store failed: " + ErrorText.of(e), e);
         } catch (TimeoutException e) {
             throw new IOException("the store did not respond within " + TIMEOUT.toSeconds() + " s", e);
         }

@@ -189,7 +189,7 @@ public final class NodeLocks implements AutoCloseable {
         } catch (RuntimeException e) {
             // If the thread ended here, no later transaction of this node could hold a lock for long.
             if (!isClosed) {
-                environment.report("cannot renew the locks of transactions: " + e);
+                environment.report("cannot renew the locks of transactions: internal error: " + e);
             }
         }
     }
