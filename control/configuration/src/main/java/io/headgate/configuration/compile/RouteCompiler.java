@@ -14,6 +14,8 @@ import io.headgate.configuration.model.RetryConfig;
 import io.headgate.configuration.model.RouteConfig;
 import io.headgate.configuration.model.RouteTimeouts;
 import io.headgate.configuration.template.TemplateFilters;
+import io.headgate.configuration.tracing.RouteTracingConfig;
+import io.headgate.configuration.tracing.TracingConfig;
 import io.headgate.http.MatchedPath;
 import io.headgate.http.RequestMethod;
 import io.headgate.http.RouteMatch;
@@ -24,6 +26,7 @@ import io.headgate.proxy.filter.HttpFilter;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.route.Route;
 import io.headgate.proxy.route.RouteAction;
+import io.headgate.proxy.route.RouteTracing;
 import io.headgate.proxy.route.VirtualHost;
 import io.headgate.proxy.template.Template;
 import java.util.ArrayList;
@@ -148,7 +151,7 @@ final class RouteCompiler {
                         ? RouteTimeouts.DEFAULT_TUNNEL
                         : forwarding.timeouts().tunnel(),
                 route.follows(),
-                /* tracing= */ null);
+                tracing(route.tracing()));
         var compiled = new Route(
                 host.id(),
                 route.name(),
@@ -161,6 +164,14 @@ final class RouteCompiler {
                 forwarding == null ? null : forwarding.timeouts().perTry(),
                 forwarding == null ? Route.RetryPolicy.DEFAULT : retries(forwarding.retries()));
         return compiled.withOptions(options);
+    }
+
+    private static @Nullable RouteTracing tracing(@Nullable RouteTracingConfig config) {
+        if (config == null) {
+            return null;
+        }
+        Boolean restarts = config.incoming() == null ? null : config.incoming() == TracingConfig.Incoming.RESTART;
+        return new RouteTracing(config.isEnabled(), config.sample(), restarts, config.spanName(), config.attributes());
     }
 
     private static RouteAction action(ActionConfig action) {
