@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TraceContext {
     /** The length of {@code tracestate} that the specification asks every participant to keep. */
-    private static final int MAX_STATE_LENGTH = 512;
+    public static final int MAX_STATE_LENGTH = 512;
 
     private static final byte[] NAME = ascii("traceparent: ");
     private static final int LENGTH = 55;
@@ -188,7 +188,6 @@ public final class TraceContext {
         out.put('0');
         out.put('-');
         out.putHex(traceIdHigh);
-        out.put('-');
         out.putHex(traceIdLow);
         out.put('-');
         out.putHex(parent);

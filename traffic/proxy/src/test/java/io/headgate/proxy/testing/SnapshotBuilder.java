@@ -23,6 +23,7 @@ import io.headgate.proxy.route.ProxyHeaderPolicy;
 import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.proxy.route.Route;
 import io.headgate.proxy.route.RouteAction;
+import io.headgate.proxy.route.RouteTracing;
 import io.headgate.proxy.route.VirtualHost;
 import io.headgate.proxy.tls.ServerTls;
 import io.headgate.proxy.upstream.Pool;
@@ -76,6 +77,7 @@ public final class SnapshotBuilder {
     private CidrSet trusted = CidrSet.NONE;
     private boolean proxyProtocol;
     private boolean dropsUnderscores;
+    private @Nullable RouteTracing tracing;
     private Map<Integer, RouteAction.Respond> errorPages = Map.of();
     private RouteAction.@Nullable Redirect redirect;
     private final List<Special> specials = new ArrayList<>();
@@ -310,6 +312,11 @@ public final class SnapshotBuilder {
         return this;
     }
 
+    public SnapshotBuilder tracing(RouteTracing changed) {
+        tracing = changed;
+        return this;
+    }
+
     public SnapshotBuilder dropUnderscores() {
         dropsUnderscores = true;
         return this;
@@ -329,6 +336,10 @@ public final class SnapshotBuilder {
                 timeout,
                 perTryTimeout,
                 retries);
-        return Map.entry(new RouteMatch(special.path(), Set.of(), List.of(), List.of()), route.withFilters(filters));
+        var options = new Route.Options(
+                /* internal= */ false, Route.Options.DEFAULT.tunnelTimeout(), /* tie= */ null, tracing);
+        return Map.entry(
+                new RouteMatch(special.path(), Set.of(), List.of(), List.of()),
+                route.withFilters(filters).withOptions(options));
     }
 }
