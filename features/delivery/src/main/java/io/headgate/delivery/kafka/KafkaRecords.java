@@ -9,6 +9,7 @@ import io.headgate.delivery.model.EventId;
 import io.headgate.delivery.model.PublishedEvent;
 import io.headgate.events.EventPosition;
 import io.headgate.events.StoredEvent;
+import io.headgate.proxy.message.TraceContext;
 import io.headgate.store.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
@@ -80,7 +81,7 @@ record KafkaRecords(long topicId, String topic, int maxEventBytes) {
     }
 
     ProducerRecord<byte[], byte[]> toRecord(PublishedEvent published) {
-        Event event = published.event();
+        Event event = published.stored();
         var record = new ProducerRecord<byte[], byte[]>(
                 topic,
                 event.key().isEmpty() ? null : event.key().getBytes(UTF_8),
@@ -115,6 +116,7 @@ record KafkaRecords(long topicId, String topic, int maxEventBytes) {
     StoredEvent toEvent(ConsumerRecord<byte[], byte[]> record, long nowMillis) {
         addStructuredAttributes(record);
         Map<String, String> headers = headers(record);
+        addTraceHeaders(record, headers);
         String id = take(headers, ID);
         id = VALID_ID.matcher(id).matches() ? id : "";
         String contentType = take(headers, CONTENT_TYPE);
@@ -192,6 +194,17 @@ record KafkaRecords(long topicId, String topic, int maxEventBytes) {
             }
         }
         return headers;
+    }
+
+    /** Keeps the producer's trace context under its own names too. */
+    private static void addTraceHeaders(ConsumerRecord<byte[], byte[]> record, Map<String, String> headers) {
+        for (String name : List.of(Event.TRACEPARENT, Event.TRACESTATE)) {
+            Header header = record.headers().lastHeader(name);
+            byte[] raw = header == null ? null : header.value();
+            if (raw != null && raw.length <= TraceContext.MAX_STATE_LENGTH && isPrintable(raw)) {
+                headers.put(name, new String(raw, UTF_8));
+            }
+        }
     }
 
     /** The prefix keeps a producer from setting a header that frames, routes or authenticates the request. */

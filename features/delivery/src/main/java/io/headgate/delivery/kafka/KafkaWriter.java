@@ -70,7 +70,7 @@ final class KafkaWriter implements AutoCloseable {
         long bytes = 0;
         for (PublishedEvent published : events) {
             bytes += OVERHEAD_BYTES + published.event().body().size();
-            for (var header : published.event().headers()) {
+            for (var header : published.stored().headers()) {
                 bytes += header.name().length() + header.value().length();
             }
         }

@@ -16,6 +16,10 @@ public record Event(String id, String type, String key, String contentType, List
     /** The header that replaces the body of an external log's record which is too large. Its value is the size. */
     public static final String OMITTED = "event-omitted-bytes";
 
+    // The trace context of the publisher. Subscribers do not get it, but that of their attempt.
+    public static final String TRACEPARENT = "traceparent";
+    public static final String TRACESTATE = "tracestate";
+
     /** One header of an event. */
     public record Header(String name, String value) {}
 

@@ -54,14 +54,15 @@ public final class EmbeddedTopicLog implements TopicLog {
     }
 
     private Publication.Item item(PublishedEvent published) {
-        Bytes data = EventCodec.encode(published.event());
+        Bytes data = EventCodec.encode(published.stored());
         String key = published.event().key();
         long spread = key.isEmpty() ? unkeyed.getAndIncrement() : hash(UTF_8.encode(key));
         if (published.idempotencyKey().isEmpty()) {
             return new Publication.Item(spread, Bytes.EMPTY, /* fingerprint= */ 0, data);
         }
         byte[] idempotencyKey = Arrays.copyOf(sha256(UTF_8.encode(published.idempotencyKey())), IDEMPOTENCY_KEY_BYTES);
-        long fingerprint = published.mayVary() ? 0 : hash(data.buffer());
+        Bytes identity = published.traceHeaders().isEmpty() ? data : EventCodec.encode(published.event());
+        long fingerprint = published.mayVary() ? 0 : hash(identity.buffer());
         return new Publication.Item(spread, Bytes.wrap(idempotencyKey), fingerprint, data);
     }
 

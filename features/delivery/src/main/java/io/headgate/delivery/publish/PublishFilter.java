@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.headgate.configuration.delivery.TopicConfig;
 import io.headgate.configuration.filter.publish.PublishConfig;
 import io.headgate.configuration.filter.publish.PublishFilterType.Counter;
+import io.headgate.delivery.model.Event;
 import io.headgate.delivery.model.TopicLog;
 import io.headgate.http.RequestMethod;
 import io.headgate.http.RequestPath;
@@ -12,6 +13,7 @@ import io.headgate.proxy.filter.FilterContext;
 import io.headgate.proxy.filter.FilterResult;
 import io.headgate.proxy.filter.HttpFilter;
 import io.headgate.proxy.message.LocalResponse;
+import io.headgate.proxy.message.TraceContext;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +60,12 @@ record PublishFilter(
         if (webhooks == null) {
             var request = PublishRequest.read(context.head(), context.headerEdits());
             return new PublishHandler(
-                    request, topic, body -> PublishBodyParser.parse(request, topic, body), logs, context.counters());
+                    request,
+                    topic,
+                    body -> PublishBodyParser.parse(request, topic, body),
+                    logs,
+                    context.counters(),
+                    traceHeaders(context));
         }
         var webhook = SignedWebhook.read(webhooks.settings().provider(), context.head());
         var request = PublishRequest.readWebhook(context.head(), context.headerEdits());
@@ -67,7 +74,18 @@ record PublishFilter(
                 topic,
                 body -> List.of(webhooks.accept(webhook, request, topic, body)),
                 logs,
-                context.counters());
+                context.counters(),
+                traceHeaders(context));
+    }
+
+    private static List<Event.Header> traceHeaders(FilterContext context) {
+        TraceContext trace = context.traceContext();
+        if (trace == null) {
+            return List.of();
+        }
+        var parent = new Event.Header(Event.TRACEPARENT, trace.traceparent());
+        String state = trace.state(context.head());
+        return state == null ? List.of(parent) : List.of(parent, new Event.Header(Event.TRACESTATE, state));
     }
 
     private static String lastSegment(RequestPath path) {

@@ -2,6 +2,7 @@ package io.headgate.delivery.publish;
 
 import io.headgate.configuration.delivery.TopicConfig;
 import io.headgate.configuration.filter.publish.PublishFilterType.Counter;
+import io.headgate.delivery.model.Event;
 import io.headgate.delivery.model.PublishedEvent;
 import io.headgate.delivery.model.TopicLog;
 import io.headgate.events.PublicationOutcome;
@@ -15,13 +16,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
-/** Stores the events of one request, responds, and counts the result. */
+/**
+ * Stores the events of one request, responds, and counts the result.
+ *
+ * @param traceHeaders the context of the request's span; empty if it is not traced
+ */
 record PublishHandler(
         PublishRequest request,
         TopicConfig topic,
         BodyReader reader,
         Function<String, CompletableFuture<TopicLog>> logs,
-        RouteCounters counters)
+        RouteCounters counters,
+        List<Event.Header> traceHeaders)
         implements BodyHandler, ExchangeListener {
 
     /** Parsing and hashing a larger body would keep the event loop from its other requests for milliseconds. */
@@ -53,12 +59,20 @@ record PublishHandler(
             return CompletableFuture.completedFuture(PublishResponses.EMPTY_BATCH);
         }
         return logs.apply(topic.name())
-                .thenCompose(log -> log.append(events))
+                .thenCompose(log -> log.append(withTraceHeaders(events)))
                 .handleAsync(
                         (outcome, failure) -> failure == null
                                 ? respond(events, outcome)
                                 : PublishResponses.failure(topic.name(), failure),
                         loop);
+    }
+
+    private List<PublishedEvent> withTraceHeaders(List<PublishedEvent> events) {
+        return traceHeaders.isEmpty()
+                ? events
+                : events.stream()
+                        .map(event -> event.withTraceHeaders(traceHeaders))
+                        .toList();
     }
 
     private LocalResponse respond(List<PublishedEvent> events, PublicationOutcome outcome) {

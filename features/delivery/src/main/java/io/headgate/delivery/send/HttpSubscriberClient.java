@@ -15,6 +15,7 @@ import io.headgate.proxy.io.FileDescriptorGuard;
 import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.resolve.HostNameResolver;
 import io.headgate.proxy.resolve.LookupResult;
+import io.headgate.proxy.trace.TracePlan;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.Map;
@@ -93,6 +94,11 @@ public final class HttpSubscriberClient implements SubscriberClient {
         var request = WebhookRequest.of(
                         attempt.id(), event, attempt.subscription().secrets(), System.currentTimeMillis())
                 .with(credential);
+        TracePlan tracing = proxy.tracePlan();
+        DeliverySpan span = tracing == null ? null : DeliverySpan.start(tracing, event);
+        if (span != null) {
+            request = span.propagate(request);
+        }
         var collector = new ResponseCollector();
         switch (attempt.subscription().config().target()) {
             case Target.Url(var url) -> urls.send(attempt.subscriptionId(), url, request, timeoutNanos, collector);
@@ -103,7 +109,13 @@ public final class HttpSubscriberClient implements SubscriberClient {
                         pool, path, request.headers(), request.body().buffer(), key, deadlineNanos, collector));
             }
         }
-        return collector.result().thenApply(credential::mask);
+        return collector.result().thenApply(received -> {
+            AttemptResult result = credential.mask(received);
+            if (span != null) {
+                span.end(attempt.subscription().config(), attempt.id(), result);
+            }
+            return result;
+        });
     }
 
     private CompletableFuture<AttemptResult> postWithToken(

@@ -48,6 +48,8 @@ record WebhookRequest(String headers, Bytes body) {
             "keep-alive",
             "proxy",
             "te",
+            Event.TRACEPARENT,
+            Event.TRACESTATE,
             "trailer",
             "transfer-encoding",
             "upgrade",
@@ -89,6 +91,14 @@ record WebhookRequest(String headers, Bytes body) {
 
     WebhookRequest with(CredentialHeader credential) {
         return credential.line().isEmpty() ? this : new WebhookRequest(headers + credential.line(), body);
+    }
+
+    /** Returns this request with the headers of a trace context; {@code tracestate} may be empty. */
+    WebhookRequest inTrace(String traceparent, String tracestate) {
+        var lines = new StringBuilder(headers);
+        add(lines, Event.TRACEPARENT, traceparent);
+        addUnlessEmpty(lines, Event.TRACESTATE, tracestate);
+        return new WebhookRequest(lines.toString(), body);
     }
 
     /** The headers, and the body of a token request, may contain credentials. */

@@ -72,6 +72,18 @@ class KafkaRecordsTest {
     }
 
     @Test
+    void aTraceContextUsesTheHeadersOfKafkasInstrumentation() {
+        var context = new Header("traceparent", "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01");
+        var event = new Event("", "", "", "", List.of(), Bytes.wrap(BODY));
+
+        var record = records.toRecord(new PublishedEvent(event, "").withTraceHeaders(List.of(context)));
+
+        assertThat(lines(record)).containsExactly("traceparent=" + context.value());
+        assertThat(read(null, BODY, record.headers()).headers())
+                .containsExactly(new Header("event-traceparent", context.value()), context);
+    }
+
+    @Test
     void filtersSeeTheAttributesOfAStructuredCloudEvent() {
         String json = "{\"data\":{\"type\":\"inner\"},\"type\":\"order.paid\",\"subject\":null,\"count\":5}";
 

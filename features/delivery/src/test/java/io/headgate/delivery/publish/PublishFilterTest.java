@@ -97,6 +97,24 @@ final class PublishFilterTest {
     }
 
     @Test
+    void aTracedEventKeepsItsContextAndIsStillRecognisedWhenRepeated() throws Exception {
+        String trace = "00-4bf92f3577b34da6a3ce929d0e0e4736-";
+        String[] headers = {"Idempotency-Key", "k", "traceparent", trace + "00000000000000aa-01", "tracestate", "a=1"};
+        bed.trace();
+
+        json(202, bed.post("/orders", "a", headers));
+        JsonNode repeated = json(202, bed.post("/orders", "a", "Idempotency-Key", "k"));
+
+        assertThat(repeated.path("duplicate").asBoolean()).isTrue();
+        List<Event.Header> stored = bed.stored().getFirst().headers();
+        assertThat(stored.getFirst().value())
+                .startsWith(trace)
+                .doesNotContain("0aa-")
+                .endsWith("-00");
+        assertThat(stored.getLast()).isEqualTo(new Event.Header("tracestate", "a=1"));
+    }
+
+    @Test
     void theKeyOfABatchAppliesToEachIndex() throws Exception {
         String[] headers = {"Content-Type", LINES, "Idempotency-Key", "k"};
         json(202, bed.post("/orders", "1\n1\n", headers));

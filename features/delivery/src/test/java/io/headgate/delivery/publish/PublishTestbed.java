@@ -22,6 +22,11 @@ import io.headgate.events.TopicEntry;
 import io.headgate.events.machine.MemoryEventStore;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.io.IoTransport;
+import io.headgate.proxy.message.CidrSet;
+import io.headgate.proxy.trace.RequestTrace;
+import io.headgate.proxy.trace.Span;
+import io.headgate.proxy.trace.TracePlan;
+import io.headgate.proxy.trace.TraceSink;
 import io.headgate.testkit.FreePorts;
 import io.headgate.testkit.TestWorkers;
 import io.headgate.testkit.TrustingTls;
@@ -92,6 +97,18 @@ final class PublishTestbed implements AutoCloseable {
             logs.put(name, CompletableFuture.completedFuture(new EmbeddedTopicLog(store, batcher, name, topic.id())));
         }
         reload();
+    }
+
+    /** Gives each request a trace context, and samples none. */
+    void trace() {
+        var unused = new TraceSink() {
+            @Override
+            public void accept(RequestTrace request) {}
+
+            @Override
+            public void accept(Span span) {}
+        };
+        proxy.traceBy(new TracePlan(unused, 0, /* isOptIn= */ false, /* restarts= */ false, CidrSet.NONE));
     }
 
     void setQuota(long bytes) {
