@@ -1,6 +1,7 @@
 package io.headgate.admin;
 
 import static io.headgate.telemetry.ColumnOutput.gauge;
+import static io.headgate.telemetry.StatusColumn.items;
 import static io.headgate.telemetry.StatusColumn.optionalText;
 import static io.headgate.telemetry.StatusColumn.part;
 import static io.headgate.telemetry.StatusColumn.text;
@@ -76,6 +77,15 @@ public record CertificateExpiry(
                             "problem",
                             "Expired, missing or unrelated certificates in the chain, and what to do.",
                             row -> row.problem(Instant.now())),
+                    items(
+                            "names",
+                            "Host names and addresses that it is for; empty for a CA or a CRL.",
+                            String.class,
+                            row -> row.chain == null ? List.of() : row.chain.names()),
+                    optionalText(
+                            "limitingCa",
+                            "Subject of the CA certificate in the chain that expires first; null if the leaf does.",
+                            CertificateExpiry::limitingCa),
                     part(
                             "machine",
                             "Enrolment; null unless the certificate is from headgate cluster.",
@@ -257,6 +267,11 @@ public record CertificateExpiry(
         Instant early =
                 chain == null ? due : Collections.min(List.of(due, chain.leaf().halfway()));
         return new CertificateExpiry(file, use, early, end, chain, new MachineCertificate(role, early, contactFile));
+    }
+
+    private @Nullable String limitingCa() {
+        CertificateChain.Authority earliest = chain == null ? null : chain.earliestAuthority();
+        return earliest == null ? null : earliest.name();
     }
 
     /** Returns what is wrong with the chain at that time, or null. */

@@ -25,7 +25,7 @@ final class MachineCertificateTest {
         Instant issued = Instant.parse("2030-01-01T00:00:00Z");
         Instant now = issued.plus(Duration.ofDays(day));
         var chain = new CertificateChain(
-                new CertificateValidity(issued, issued.plus(Duration.ofDays(90))), List.of(), List.of());
+                new CertificateValidity(issued, issued.plus(Duration.ofDays(90))), List.of(), List.of(), List.of());
         Path contact = Files.createFile(directory.resolve("members"));
         Files.setLastModifiedTime(contact, FileTime.from(now.minus(Duration.ofMinutes(silentMinutes))));
 

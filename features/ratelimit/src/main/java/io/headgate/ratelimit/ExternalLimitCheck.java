@@ -114,10 +114,10 @@ public final class ExternalLimitCheck {
             plan.counts(values, begun(desk.sink()));
             told = plan.refusals(desk.sink().hash().end());
         }
-        var named = new KeyCheck.Named(running, plan, told, values);
+        var named = new KeyCheck.Named(running, plan, told, values, desk.manualBans());
         long banNanos = way == CountingMode.REFUND ? 0 : desk.manualBans().leftNanos(plan, values, nowNanos);
         if (banNanos > 0) {
-            parts.add(new Part.Known(named.reject(key, banNanos)));
+            parts.add(new Part.Known(named.rejectBanned(key, banNanos)));
             return;
         }
         if (!told.quota().isMetered()) {

@@ -18,7 +18,12 @@ final class KeyCheck {
      * @param told what its owner is told of the quota
      * @param values by which it was named
      */
-    record Named(RunningRateLimit limit, CompiledRateLimit plan, RejectionResponses told, List<String> values) {
+    record Named(
+            RunningRateLimit limit,
+            CompiledRateLimit plan,
+            RejectionResponses told,
+            List<String> values,
+            ManualBans manualBans) {
         /** Decides about a key whose rate is 0 or unlimited, and counts the decision for operators. */
         LimitKeyStatus decideWithoutBucket(long key, CountingMode way, long nowNanos) {
             long waitNanos = told.quota().isBlocked() ? BucketAllowance.NEVER : plan.banNanos(key, nowNanos);
@@ -26,12 +31,17 @@ final class KeyCheck {
                 limit.countAdmitted();
                 return LimitKeyStatus.UNLIMITED;
             }
-            return reject(key, waitNanos);
+            limit.countRefused(key, this::label);
+            return rejection(waitNanos);
         }
 
-        /** Rejects a key regardless of its bucket, and counts that for operators. */
-        LimitKeyStatus reject(long key, long waitNanos) {
-            limit.countRefused(key, this::text);
+        /** Rejects a key with a manual ban, and counts that for operators. */
+        LimitKeyStatus rejectBanned(long key, long waitNanos) {
+            limit.countBanned(key, this::label);
+            return rejection(waitNanos);
+        }
+
+        private LimitKeyStatus rejection(long waitNanos) {
             boolean isShadow = plan.config().isShadow();
             return new LimitKeyStatus(
                     isShadow,
@@ -43,8 +53,8 @@ final class KeyCheck {
                     isShadow ? List.of() : told.fields(waitNanos));
         }
 
-        private String text() {
-            return plan.key().text(values);
+        private TopRejectedKeys.Label label() {
+            return manualBans.label(plan, values);
         }
     }
 
@@ -154,11 +164,11 @@ final class KeyCheck {
         }
         CompiledRateLimit plan = named.plan;
         if (isBanned) {
-            named.limit.countRefused(key, named::text);
+            named.limit.countRefused(key, named::label);
         } else if (waitNanos > 0) {
             plan.quotas().count(key, hits, /* isAdmitted= */ false, nowNanos);
             waitNanos = plan.rejected(key, tokens(hits), waitNanos, nowNanos);
-            named.limit.countRefused(key, named::text);
+            named.limit.countRefused(key, named::label);
         } else if (isTaken) {
             plan.quotas().count(key, hits, /* isAdmitted= */ true, nowNanos);
             plan.used(key, tokens(hits), nowNanos);

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and changes the state of single keys in this node's rate limits, for operators. Thread-safe. */
 public final class LimitAccess {
+    /** The fingerprint of a key is this, followed by the hash of its manual ban in hexadecimal. */
+    public static final String FINGERPRINT_PREFIX = "fp-";
+
     private final RateLimits limits;
 
     public LimitAccess(RateLimits limits) {
@@ -30,7 +33,9 @@ public final class LimitAccess {
 
     /** Replaces the manual bans: the end of each, by limit and by the key's hash under {@code secret}. */
     public void setManualBans(byte[] secret, Map<String, Map<Long, Long>> untilNanos) {
-        limits.manualBans().set(secret, untilNanos);
+        if (limits.manualBans().set(secret, untilNanos)) {
+            limits.clearTopKeys();
+        }
     }
 
     /** Returns the active rate limit of that name. */
@@ -92,6 +97,15 @@ public final class LimitAccess {
         /** Returns a key as {@link KeyBans.Active} describes it. */
         public String describe(List<String> values) {
             return own().key().text(values);
+        }
+
+        /** Describes the key with a fingerprint, if it is among those that this node has rejected most often. */
+        public Optional<String> describe(String fingerprint) {
+            return plans.stream()
+                    .flatMap(running -> running.top().first(Integer.MAX_VALUE).stream())
+                    .filter(top -> fingerprint.equals(top.fingerprint()))
+                    .map(TopRejectedKeys.Top::key)
+                    .findFirst();
         }
 
         /** Returns a key's bucket in each plan; {@code overrideKey} is its hash under {@link #overrideSecret}. */

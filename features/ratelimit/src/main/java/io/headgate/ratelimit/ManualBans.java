@@ -1,8 +1,11 @@
 package io.headgate.ratelimit;
 
 import io.headgate.limit.SecretHash;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,9 +26,36 @@ final class ManualBans {
     /** Null while there are no bans. Read by all event loops. */
     private volatile @Nullable Table table;
 
-    /** Replaces all bans. The arguments must not change afterwards. */
-    void set(byte[] secret, Map<String, Map<Long, Long>> untilNanos) {
-        table = untilNanos.isEmpty() ? null : new Table(secret, untilNanos);
+    /** Empty until the node knows it. */
+    private volatile byte[] secret = new byte[0];
+
+    /** Replaces all bans, and returns whether the secret has changed. The arguments must not change afterwards. */
+    boolean set(byte[] newSecret, Map<String, Map<Long, Long>> untilNanos) {
+        boolean isNew = !Arrays.equals(secret, newSecret);
+        secret = newSecret;
+        table = untilNanos.isEmpty() ? null : new Table(newSecret, untilNanos);
+        return isNew;
+    }
+
+    /** Names one key of a request. Its fingerprint is the hash that a manual ban of the key would have. */
+    TopRejectedKeys.Label label(CompiledRateLimit limit, LimitRequest request, int variant) {
+        return label(limit.key().text(request, variant), sink -> limit.key().hash(request, variant, sink));
+    }
+
+    /** Names the key with these values. */
+    TopRejectedKeys.Label label(CompiledRateLimit limit, List<String> values) {
+        return label(limit.key().text(values), sink -> limit.counts(values, sink));
+    }
+
+    private TopRejectedKeys.Label label(String text, Consumer<LimitKeySink.Hashing> key) {
+        byte[] known = secret;
+        if (known.length == 0) {
+            return new TopRejectedKeys.Label(text, /* fingerprint= */ null);
+        }
+        SecretHash hash = new SecretHash(known).begin();
+        key.accept(new LimitKeySink.Hashing(hash));
+        return new TopRejectedKeys.Label(
+                text, LimitAccess.FINGERPRINT_PREFIX + HexFormat.of().toHexDigits(hash.end()));
     }
 
     /** Returns the remaining time of the longest ban among a request's keys, or 0. */

@@ -22,18 +22,9 @@ import org.jspecify.annotations.Nullable;
 public final class RateLimitRow {
     private static final int TOP = 20;
 
-    private static final Relation<TopRejectedKeys.Top> TOP_KEY = Relation.<TopRejectedKeys.Top>of("topKey")
-            .with(
-                    text(
-                            "key",
-                            "The key. Header and cookie values are truncated.",
-                            TopRejectedKeys.Top::key,
-                            shown("KEY")),
-                    count(
-                            "refused",
-                            "Rejected requests of the key (an upper bound).",
-                            TopRejectedKeys.Top::refused,
-                            shown("REFUSED")));
+    private static final Relation<TopRejectedKeys.Top> TOP_KEY = TopRejectedKeys.Top.relation(
+            "topKey",
+            "Keyed hash of the key, which headgate limit ban accepts in its place; null until the node has read the store.");
 
     public static final Relation<RateLimitRow> RELATION = Relation.<RateLimitRow>of("limit")
             .titled("LIMITS")

@@ -341,6 +341,10 @@ public final class RateLimits implements FilterProvider, AutoCloseable {
                 : Stream.concat(Stream.of(limit), limit.planLimits().stream()).toList();
     }
 
+    void clearTopKeys() {
+        running.byRate.values().forEach(limit -> limit.top().clear());
+    }
+
     ManualBans manualBans() {
         return manualBans;
     }

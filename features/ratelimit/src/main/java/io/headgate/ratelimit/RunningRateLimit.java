@@ -32,7 +32,7 @@ final class RunningRateLimit {
     private final LongAdder admitted = new LongAdder();
     private final LongAdder delayed = new LongAdder();
     private final LongAdder refused = new LongAdder();
-    private final TopRejectedKeys top = new TopRejectedKeys();
+    private final TopRejectedKeys top = new TopRejectedKeys(System::nanoTime);
 
     /** @param ranks of requests that it is for, as {@link PriorityPolicy#ranks} has them */
     RunningRateLimit(RateLimitConfig config, int ranks, SecretHash hash, long nowNanos) {
@@ -115,14 +115,20 @@ final class RunningRateLimit {
         refused.increment();
     }
 
-    /** Counts a rejection, or what would be one if the limit were not a shadow; {@code text} describes the key. */
-    void countRefused(long key, Supplier<String> text) {
+    /** Counts a rejection, or what would be one if the limit were not a shadow. */
+    void countRefused(long key, Supplier<TopRejectedKeys.Label> label) {
         refused.increment();
-        top.refused(key, text);
+        top.refused(key, label);
         KeyBans bans = plan.quotas().bans();
         if (bans != null) {
-            bans.describe(key, text);
+            bans.describe(key, () -> label.get().text());
         }
+    }
+
+    /** Counts a rejection by a manual ban. */
+    void countBanned(long key, Supplier<TopRejectedKeys.Label> label) {
+        refused.increment();
+        top.banned(key, label);
     }
 
     long admitted() {

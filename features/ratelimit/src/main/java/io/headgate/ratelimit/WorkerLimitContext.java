@@ -208,7 +208,7 @@ final class WorkerLimitContext {
     }
 
     private Entry reject(Entry entry, long waitNanos) {
-        entry.applied().limit().countRefused(entry.key, () -> entry.plan().key().text(request, entry.variant));
+        entry.applied().limit().countRefused(entry.key, () -> manualBans.label(entry.plan(), request, entry.variant));
         retryNanos = waitNanos;
         return entry;
     }
@@ -274,7 +274,7 @@ final class WorkerLimitContext {
     /** Rejects a request with a manual ban. Its first key stands for it. */
     private FilterResult rejectBanned(Applied applied, CompiledRateLimit own, long key, long banNanos) {
         RunningRateLimit limit = select(applied, own, key, /* variant= */ 0);
-        limit.countRefused(key, () -> own.key().text(request, /* variant= */ 0));
+        limit.countBanned(key, () -> manualBans.label(own, request, /* variant= */ 0));
         return rejection(applied, refusals(limit.plan(), key, /* variant= */ 0), banNanos);
     }
 
@@ -294,7 +294,7 @@ final class WorkerLimitContext {
                 ? BucketAllowance.NEVER
                 : applied.limit().banNanos(key, nowNanos);
         if (waitNanos > 0) {
-            limit.countRefused(key, () -> own.key().text(request, variant));
+            limit.countRefused(key, () -> manualBans.label(own, request, variant));
             return rejection(applied, responses, waitNanos);
         }
         boolean isMetered = responses.quota().isMetered();

@@ -3,6 +3,7 @@ package io.headgate.pki;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,14 +13,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param limiting the CAs on the path whose validity does not contain the leaf's
  * @param defects missing and unrelated certificates, each as a sentence with advice
+ * @param names the host names and addresses of the leaf
  */
-public record CertificateChain(CertificateValidity leaf, List<Authority> limiting, List<String> defects) {
+public record CertificateChain(
+        CertificateValidity leaf, List<Authority> limiting, List<String> defects, List<String> names) {
     /** A CA on the path from the leaf. */
     public record Authority(String name, CertificateValidity validity) {}
 
     public CertificateChain {
         limiting = List.copyOf(limiting);
         defects = List.copyOf(defects);
+        names = List.copyOf(names);
     }
 
     /** Inspects a chain that starts with its leaf. The others may be in any order. */
@@ -38,14 +42,17 @@ public record CertificateChain(CertificateValidity leaf, List<Authority> limitin
         return leaf.due().isBefore(due) ? leaf.due() : due;
     }
 
+    /** Returns the CA that expires first, or null if no CA expires before the leaf. */
+    public @Nullable Authority earliestAuthority() {
+        return limiting.stream()
+                .filter(authority -> authority.validity.until().isBefore(leaf.until()))
+                .min(Comparator.comparing(authority -> authority.validity.until()))
+                .orElse(null);
+    }
+
     private CertificateValidity firstToExpire() {
-        CertificateValidity first = leaf;
-        for (Authority authority : limiting) {
-            if (authority.validity.until().isBefore(first.until())) {
-                first = authority.validity;
-            }
-        }
-        return first;
+        Authority earliest = earliestAuthority();
+        return earliest == null ? leaf : earliest.validity;
     }
 
     /** Returns whether {@link #problem} is null at any time. */

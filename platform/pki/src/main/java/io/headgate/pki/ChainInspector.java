@@ -70,7 +70,9 @@ final class ChainInspector {
         if (!limiting.isEmpty()) {
             limiting = limiting(validity, roots.get());
         }
-        return new CertificateChain(validity, limiting, defects());
+        List<String> names = new ArrayList<>(CertificateHostMatcher.hostNames(leaf));
+        names.addAll(SanType.IP.namesIn(leaf));
+        return new CertificateChain(validity, limiting, defects(), names);
     }
 
     private List<Authority> limiting(CertificateValidity ofLeaf, List<X509Certificate> trusted) {

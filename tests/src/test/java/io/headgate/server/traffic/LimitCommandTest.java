@@ -72,10 +72,8 @@ final class LimitCommandTest {
 
     @Test
     void theKeysThatAreRefusedMostAreNamed() {
-        assertThat(headgate(0, "limit", "top", "per-key")).isEqualTo("""
-                KEY      REFUSED
-                0123...        2
-                """);
+        assertThat(headgate(0, "limit", "top", "per-key"))
+                .matches("KEY +REFUSED +FINGERPRINT\n0123[.]{3} +2 +fp-[0-9a-f]{16}\n");
         assertThat(headgate(0, "limit", "top", "idle")).isEqualTo("no requests have been rejected\n");
         assertThat(headgate(0, "limit", "show", "idle")).contains("shadow mode: requests are counted but not rejected");
     }

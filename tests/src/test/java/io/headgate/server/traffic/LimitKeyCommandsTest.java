@@ -26,6 +26,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -198,7 +199,7 @@ final class LimitKeyCommandsTest {
         assertThat(node.limit("usage monthly " + KEY)).startsWith("2 used").contains("(default) 2 0");
         assertThat(node.limit("list")).contains("plain 1/d", "monthly 2/month header:x-key 2 1");
         assertThat(node.limit("show monthly")).contains("monthly 2/month");
-        assertThat(node.limit("top monthly")).contains("headgate limit usage");
+        assertThat(node.limit("top monthly")).containsPattern("k7f2[.]{3} 1 [0-9a-f]{32}");
         node.limit("reset monthly " + KEY);
         assertThat(node.get("monthly", 1)).containsExactly(200);
     }
@@ -271,7 +272,7 @@ final class LimitKeyCommandsTest {
     void commandsCoverAllPlansOfALimit() throws Exception {
         Node node = new Node("alone", LIMITS).start();
         assertThat(node.get("tiers?plan=pro", 3)).containsExactly(200, 200, 429);
-        assertThat(node.limit("top tiers")).isEqualTo("tiers:pro\nKEY REFUSED\nk7f2... 1\n");
+        assertThat(node.limit("top tiers")).startsWith("tiers:pro\nKEY REFUSED FINGERPRINT\nk7f2... 1 fp-");
         assertThat(node.limit("show tiers")).contains("tiers 1/d", "tiers:pro 2/d", "k7f2... 1");
         assertThat(node.limit("usage tiers " + KEY)).contains("(default) 1/d 1.0", "pro 2/d 0.0");
         node.limit("reset tiers " + KEY);
@@ -332,6 +333,33 @@ final class LimitKeyCommandsTest {
         HttpResponse<String> malformed = node.post(OPERATOR, "/v1/limits/reset?limit=plain", KEY);
         assertThat(malformed.statusCode()).isEqualTo(400);
         assertThat(malformed.body() + node.log()).doesNotContain("k7f2");
+    }
+
+    @Test
+    void aKeyHasOneFingerprintOnAllNodesByWhichItIsBanned() throws Exception {
+        RunningStore store = configuredStore();
+        Node east = member("east", store).start();
+        Node west = member("west", store).start();
+        String sibling = KEY + "-sibling";
+        Await.until(Duration.ofMinutes(1), () -> "the same fingerprint on both nodes", () -> {
+            east.get("plain", 3);
+            west.get("plain", 3);
+            return east.limit("top plain").contains("fp-")
+                    && west.limit("top plain").contains(fingerprint(east));
+        });
+        assertThat(east.run("ban plain k7f2... --for 1h").err()).contains("the key is truncated", "fingerprint");
+
+        assertThat(east.limit("ban plain " + fingerprint(east) + " --for 1h")).startsWith("banned k7f2... in plain");
+
+        east.limit("reset plain " + KEY);
+        assertThat(List.of(east.get("plain", KEY), west.get("plain", KEY))).containsOnly(429);
+        assertThat(west.get("plain", sibling)).isEqualTo(200);
+        west.limit("unban plain " + KEY);
+        assertThat(east.get("plain", KEY)).isEqualTo(200);
+    }
+
+    private static String fingerprint(Node node) {
+        return node.limit("top plain").replaceFirst("(?s).*(fp-[0-9a-f]{16}).*", "$1");
     }
 
     private RunningStore configuredStore() throws IOException {

@@ -131,10 +131,10 @@ public final class LimitCommand implements Runnable {
     /** Returns the keys or priorities that are rejected most often; empty if there are none. */
     private static String top(RowCells limit) {
         LimitKind kind = LimitKind.of(limit);
-        if (kind == LimitKind.QUOTA) {
-            return "a quota does not record which keys it rejects; see one key with headgate limit usage\n";
+        if (kind == LimitKind.QUOTA && !limit.has("top")) {
+            return "this node does not record which keys a quota rejects; see one key with headgate limit usage\n";
         }
-        if (kind == LimitKind.RATE) {
+        if (kind == LimitKind.RATE || kind == LimitKind.QUOTA) {
             List<RowCells> keys = limit.rows("top");
             return keys.isEmpty() ? "" : TextTable.of(keys).render();
         }

@@ -488,11 +488,23 @@ public final class ConfigApi implements NodeComponent {
         ConfigEditor editor = editor(store);
         EditRequest editRequest = editor.request(List.of(change), request.flag("force"));
         if (request.flag("dry-run")) {
-            Outcome preview = editor.preview(editRequest);
+            Outcome preview = relevant(change, editor.preview(editRequest));
             return Applied.previewed(preview, notes.apply(preview));
         }
-        Outcome outcome = editor.apply(editRequest, attribution(request, message));
+        Outcome outcome = relevant(change, editor.apply(editRequest, attribution(request, message)));
         return afterCommit(store, outcome, notes.apply(outcome));
+    }
+
+    /** Omits the warnings about other objects from the outcome of a drain, which cannot have caused them. */
+    private static Outcome relevant(ConfigChange change, Outcome outcome) {
+        if (!(change instanceof ConfigChange.Drain || change instanceof ConfigChange.DrainEndpoint)) {
+            return outcome;
+        }
+        String prefix = change.object().toString().replaceFirst("/", ".") + ".";
+        List<ConfigProblem> warnings = outcome.warnings().stream()
+                .filter(warning -> warning.key().isEmpty() || (warning.key() + ".").startsWith(prefix))
+                .toList();
+        return new Outcome(outcome.before(), outcome.after(), outcome.diffs(), warnings);
     }
 
     private Applied rollback(Store store, Request request) {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * The manual bans of all limits, and the recent lifts of automatic bans. Stored as one JSON document, so that a change
  * is atomic. Times are wall-clock milliseconds.
  *
- * @param secret hashes the keys of manual bans, in hexadecimal; empty before the first order
+ * @param secret hashes the keys of manual bans, in hexadecimal; empty until a node has generated it
  * @param lifts oldest first
  */
 record BanOrders(int format, String secret, List<Ban> bans, List<Lift> lifts) {
@@ -63,6 +63,11 @@ record BanOrders(int format, String secret, List<Ban> bans, List<Lift> lifts) {
                 secret.isEmpty() ? HexFormat.of().formatHex(generated) : secret,
                 bans.stream().filter(ban -> ban.untilMillis > nowMillis).toList(),
                 lifts.stream().filter(lift -> lift.untilMillis > nowMillis).toList());
+    }
+
+    /** Returns these orders with the secret of {@code others}, unless they have one. */
+    BanOrders orSecretOf(BanOrders others) {
+        return secret.isEmpty() ? new BanOrders(format, others.secret, bans, lifts) : this;
     }
 
     /** Adds a ban, or replaces that of the same key. */

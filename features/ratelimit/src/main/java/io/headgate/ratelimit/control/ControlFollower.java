@@ -6,11 +6,13 @@ import io.headgate.fleet.store.FollowerProtocol;
 import io.headgate.fleet.store.StoreFollower;
 import io.headgate.fleet.store.StoreWatches;
 import io.headgate.store.Bytes;
+import io.headgate.store.IsolationLevel;
 import io.headgate.store.KeyValue;
 import io.headgate.store.RefusedException;
 import io.headgate.store.Store;
 import io.headgate.store.WatchRequest;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -81,6 +83,10 @@ final class ControlFollower implements AutoCloseable {
         @Override
         public void sync(boolean isPoll) {
             List<KeyValue> queries = read(store);
+            if (agent.orders().secret().isEmpty()) {
+                createOrders(store);
+                queries = read(store);
+            }
             Bytes secrets = ControlRecords.encodeSecrets(agent.secrets());
             if (!secrets.equals(publishedSecrets)) {
                 store.put(ControlRecords.secrets(fleet.node()), secrets);
@@ -89,6 +95,18 @@ final class ControlFollower implements AutoCloseable {
             answered.retainAll(queries.stream().map(ControlRecords::name).toList());
             queries.forEach(query -> reply(store, query));
         }
+    }
+
+    /** Stores empty orders unless there are any, because the fingerprints of keys need their secret. */
+    private static void createOrders(Store store) {
+        var _ = store.run(IsolationLevel.SERIALIZABLE, transaction -> {
+            boolean isMissing = transaction.get(ControlRecords.ORDERS).isEmpty();
+            if (isMissing) {
+                BanOrders empty = BanOrders.NONE.at(System.currentTimeMillis(), new SecureRandom());
+                transaction.put(ControlRecords.ORDERS, ControlRecords.encode(empty));
+            }
+            return isMissing;
+        });
     }
 
     /** Makes the follower publish this node's secrets now, if they have changed. */

@@ -1,5 +1,6 @@
 package io.headgate.ratelimit.control;
 
+import io.headgate.ratelimit.LimitAccess;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -17,6 +18,7 @@ final class KeyLabels {
 
     private static final int ID_DIGITS = 10;
     private static final Pattern ID = Pattern.compile("ban-[0-9a-f]{" + ID_DIGITS + "}");
+    private static final Pattern FINGERPRINT = Pattern.compile(LimitAccess.FINGERPRINT_PREFIX + "[0-9a-f]{16}");
 
     private KeyLabels() {}
 
@@ -51,6 +53,15 @@ final class KeyLabels {
     /** Returns the id of the ban of a key, given the key's hash in hexadecimal. */
     static String banId(String hash) {
         return "ban-" + hash.substring(0, ID_DIGITS);
+    }
+
+    static boolean isFingerprint(String text) {
+        return FINGERPRINT.matcher(text).matches();
+    }
+
+    /** Returns whether a value was probably copied from a list of truncated keys. */
+    static boolean isTruncated(String value) {
+        return value.endsWith(ELLIPSIS);
     }
 
     static boolean isBanId(String text) {

@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -208,13 +209,40 @@ public final class LimitControl implements AutoCloseable {
                 ask(Kind.RESET, name, target).silent());
     }
 
-    /** Bans a key of a rate limit on all nodes. The ban replaces the key's other bans, manual or automatic. */
+    /**
+     * Bans a key of a rate limit on all nodes. The ban replaces the key's other bans, manual or automatic. {@code key}
+     * may instead be its fingerprint, which leaves an automatic ban in place.
+     */
     public Change ban(String name, List<String> key, Duration duration) throws IOException, InterruptedException {
+        if (key.size() == 1 && KeyLabels.isFingerprint(key.getFirst())) {
+            String fingerprint = key.getFirst();
+            String label = rateLimit(name)
+                    .describe(fingerprint)
+                    .map(KeyLabels::ofDescription)
+                    .orElse(fingerprint);
+            String hash = fingerprint.substring(LimitAccess.FINGERPRINT_PREFIX.length());
+            return ban(name, label, _ -> hash, UnaryOperator.identity(), duration);
+        }
+        if (key.stream().anyMatch(KeyLabels::isTruncated)) {
+            throw new LimitControlException(
+                    Reason.INVALID_KEY,
+                    "the key is truncated",
+                    List.of("the whole key, or its fingerprint from headgate limit top"));
+        }
         LimitTarget target = target(name, key);
-        UnaryOperator<BanOrders> lift = lift(name, target);
+        return ban(name, target.label(), target::banHash, lift(name, target), duration);
+    }
+
+    private Change ban(
+            String name,
+            String label,
+            Function<BanOrders, String> hash,
+            UnaryOperator<BanOrders> lift,
+            Duration duration)
+            throws IOException, InterruptedException {
         long untilMillis = System.currentTimeMillis() + duration.toMillis();
         BanOrders orders = update(before -> {
-            BanOrders next = before.with(new BanOrders.Ban(name, target.banHash(before), target.label(), untilMillis));
+            BanOrders next = before.with(new BanOrders.Ban(name, hash.apply(before), label, untilMillis));
             if (next.bans().size() > BanOrders.MAX_BANS) {
                 throw new LimitControlException(
                         Reason.NOT_APPLICABLE,
@@ -223,7 +251,7 @@ public final class LimitControl implements AutoCloseable {
             }
             return lift.apply(next);
         });
-        return confirm(name, target.label(), KeyLabels.banId(target.banHash(orders)));
+        return confirm(name, label, KeyLabels.banId(hash.apply(orders)));
     }
 
     /** Lifts all bans of a key and clears the evidence against it. {@code key} may instead be the id of one ban. */

@@ -1,6 +1,7 @@
 package io.headgate.ratelimit.control;
 
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
@@ -18,6 +19,12 @@ final class StandaloneChannel implements ControlChannel {
         this.file = file;
     }
 
+    /** Generates the secret, which fingerprints need. It is written with the first order. */
+    @Override
+    public synchronized void follow() {
+        agent.adopt(agent.orders().at(System.currentTimeMillis(), new SecureRandom()));
+    }
+
     @Override
     public Collection<byte[]> secrets() {
         return agent.secrets();
@@ -26,7 +33,7 @@ final class StandaloneChannel implements ControlChannel {
     /** Reads the file again, because the other process of a handover may have written it. */
     @Override
     public synchronized BanOrders update(UnaryOperator<BanOrders> change) throws IOException {
-        BanOrders next = change.apply(file.read());
+        BanOrders next = change.apply(read());
         file.write(next);
         agent.adopt(next);
         return next;
@@ -34,7 +41,11 @@ final class StandaloneChannel implements ControlChannel {
 
     @Override
     public synchronized void reload() throws IOException {
-        agent.adopt(file.read());
+        agent.adopt(read());
+    }
+
+    private BanOrders read() throws IOException {
+        return file.read().orSecretOf(agent.orders());
     }
 
     @Override

@@ -111,7 +111,7 @@ public final class LimitApi {
                                 request -> respond(request, limit -> ban(limit, request)),
                                 LIMIT,
                                 Parameter.required("for", Form.DURATION, "Duration of the ban, " + BAN_DURATION + "."))
-                        .taking(KEY),
+                        .taking(KEY + ", or with its fingerprint"),
                 AdminRoute.post(
                                 UNBAN,
                                 AdminRole.OPERATE,

@@ -8,6 +8,7 @@ import io.headgate.ratelimit.LimitKeySink;
 import io.headgate.ratelimit.LimitRequest;
 import io.headgate.ratelimit.LimitResponses;
 import io.headgate.ratelimit.PlanSelector;
+import io.headgate.ratelimit.TopRejectedKeys;
 import io.headgate.ratelimit.usage.UsageKey;
 import io.headgate.ratelimit.usage.UsageSecret;
 import io.headgate.ratelimit.usage.UsageSeries;
@@ -72,6 +73,17 @@ final class CompiledQuota {
             }
         }
         return keys;
+    }
+
+    /** Names one of the {@link #keys} of a request for operators. */
+    TopRejectedKeys.Label label(UsageKey of, LimitRequest request, UsageSecret secret) {
+        var sink = new LimitKeySink.Hashing(secret.newHighHash());
+        int count = key.hash(request, /* variant= */ 0, sink);
+        int variant = 0;
+        while (sink.hash().end() != of.high() && variant + 1 < count) {
+            key.hash(request, ++variant, sink);
+        }
+        return new TopRejectedKeys.Label(key.text(request, variant), of.fingerprint());
     }
 
     /** Returns the key of a request that has these values for the parts of the key. */

@@ -3,6 +3,7 @@ package io.headgate.ratelimit.quota;
 import io.headgate.configuration.model.QuotaConfig;
 import io.headgate.proxy.filter.ExchangeListener;
 import io.headgate.proxy.message.LocalResponse;
+import io.headgate.ratelimit.LimitRequest;
 import io.headgate.ratelimit.LimitResponses;
 import io.headgate.ratelimit.usage.UsageCounter;
 import io.headgate.ratelimit.usage.UsageKey;
@@ -62,8 +63,9 @@ record QuotaCharge(
     }
 
     /** Records the rejection, and returns its response. */
-    LocalResponse reject(boolean isCall, long epochMillis) {
+    LocalResponse reject(LimitRequest request, boolean isCall, long epochMillis) {
         quota.refused().increment();
+        quota.top().refused(key.high(), () -> compiled.label(key, request, ledger.secret()));
         // Requests in flight may still release their units, so the client need not wait for the next period yet.
         boolean isFinal = ledger.committed(key) > allowed - cost;
         long retrySeconds = isFinal ? secondsLeft(epochMillis) : 1;

@@ -58,7 +58,8 @@ final class QuotaFilter implements HttpFilter {
             exceeded = tryReserve(charges, reservation);
         }
         if (exceeded != null) {
-            return new FilterResult.Respond(exceeded.reject(RequestHeaderLookup.isGrpc(context.head()), epochMillis));
+            return new FilterResult.Respond(
+                    exceeded.reject(request, RequestHeaderLookup.isGrpc(context.head()), epochMillis));
         }
         ExchangeListener listener = reservation;
         if (isDeferred) {

@@ -1,6 +1,7 @@
 package io.headgate.ratelimit.quota;
 
 import io.headgate.configuration.model.QuotaConfig;
+import io.headgate.ratelimit.TopRejectedKeys;
 import io.headgate.ratelimit.usage.UsageLedger;
 import io.headgate.ratelimit.usage.UsagePeriod;
 import io.headgate.ratelimit.usage.UsageSyncLoop;
@@ -13,6 +14,7 @@ final class RunningQuota {
     private final LongAdder admitted = new LongAdder();
     private final LongAdder refused = new LongAdder();
     private final LongAdder uncounted = new LongAdder();
+    private final TopRejectedKeys top = new TopRejectedKeys(System::nanoTime);
     private volatile CompiledQuota compiled;
 
     /** The last period in which operators were told that the table is full. Confined to the maintenance thread. */
@@ -59,6 +61,10 @@ final class RunningQuota {
 
     LongAdder uncounted() {
         return uncounted;
+    }
+
+    TopRejectedKeys top() {
+        return top;
     }
 
     void close() {

@@ -5,10 +5,12 @@ import static io.headgate.telemetry.ColumnOutput.gauge;
 import static io.headgate.telemetry.ColumnOutput.shown;
 import static io.headgate.telemetry.StatusColumn.count;
 import static io.headgate.telemetry.StatusColumn.flag;
+import static io.headgate.telemetry.StatusColumn.rows;
 import static io.headgate.telemetry.StatusColumn.text;
 import static io.headgate.telemetry.StatusColumn.time;
 
 import io.headgate.configuration.model.QuotaConfig;
+import io.headgate.ratelimit.TopRejectedKeys;
 import io.headgate.ratelimit.usage.UsageLedger;
 import io.headgate.telemetry.Relation;
 import java.time.Duration;
@@ -16,6 +18,11 @@ import java.time.Instant;
 
 /** The status and metrics of one quota. */
 public final class UsageRow {
+    private static final int TOP = 20;
+
+    private static final Relation<TopRejectedKeys.Top> TOP_KEY =
+            TopRejectedKeys.Top.relation("topQuotaKey", "Keyed hash of the key, as in headgate limit export.");
+
     public static final Relation<UsageRow> RELATION = Relation.<UsageRow>of("quota")
             .titled("QUOTAS")
             .labelled("limit", row -> row.config.name())
@@ -68,7 +75,12 @@ public final class UsageRow {
                     time(
                             "periodEnd",
                             "Time when the current period ends.",
-                            row -> Instant.ofEpochSecond(row.ledger.period().endSeconds())));
+                            row -> Instant.ofEpochSecond(row.ledger.period().endSeconds())),
+                    rows(
+                            "top",
+                            "The keys that a quota has rejected most often.",
+                            TOP_KEY,
+                            row -> row.quota.top().first(TOP)));
 
     private final RunningQuota quota;
     private final QuotaConfig config;
