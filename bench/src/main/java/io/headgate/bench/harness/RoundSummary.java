@@ -55,7 +55,7 @@ public record RoundSummary(List<RoundMeasurement> rounds, long voided) {
     }
 
     /** A figure of each round over that of the same round of another; nothing if they have no round in common. */
-    Optional<MinMedianMax> over(RoundSummary other, ToDoubleFunction<RoundMeasurement> figure) {
+    public Optional<MinMedianMax> over(RoundSummary other, ToDoubleFunction<RoundMeasurement> figure) {
         double[] ratios = rounds.stream()
                 .flatMapToDouble(own -> other.rounds.stream()
                         .filter(its -> its.round() == own.round())

@@ -12,6 +12,7 @@ import io.headgate.bench.harness.RoundMeasurement;
 import io.headgate.bench.harness.RoundRunner;
 import io.headgate.bench.harness.TimeSlices;
 import io.headgate.bench.harness.VariantRatios;
+import io.headgate.bench.load.SpanCollector;
 import io.headgate.bench.process.CpuClock;
 import io.headgate.bench.process.RealtimePriority;
 import java.io.IOException;
@@ -32,7 +33,17 @@ import java.util.function.BiFunction;
  */
 final class ProxyComparison {
     private static final Set<String> OPTIONS = Set.of(
-            "rounds", "seconds", "warmup", "cores", "workers", "rows", "subjects", "headgate-args", "variant", "out");
+            "rounds",
+            "seconds",
+            "warmup",
+            "cores",
+            "workers",
+            "traces",
+            "rows",
+            "subjects",
+            "headgate-args",
+            "variant",
+            "out");
     private static final int CLIENT_CONNECTIONS = 8192;
 
     private final String command;
@@ -42,6 +53,8 @@ final class ProxyComparison {
     private final List<ProxyScenario> rows;
     private final List<ProxySubject> subjects;
     private final ContentionReport contention = new ContentionReport();
+    /** The completed requests of each subject, including those of the warm-up. */
+    private final Map<String, Long> requests = new HashMap<>();
 
     private ProxyComparison(
             String command, BenchArguments arguments, List<ProxyScenario> rows, List<ProxySubject> subjects) {
@@ -72,9 +85,20 @@ final class ProxyComparison {
             String... commandLine) {
         return Benchmark.exitCode(
                 OPTIONS,
-                arguments -> new ProxyComparison(
-                                command, arguments, rows, selection.apply(arguments, BenchOutput.root()))
-                        .run(),
+                arguments -> {
+                    List<ProxySubject> selected = selection.apply(arguments, BenchOutput.root());
+                    if (!arguments.flag("traces")) {
+                        return new ProxyComparison(command, arguments, rows, selected).run();
+                    }
+                    try (var collector = new SpanCollector()) {
+                        return new ProxyComparison(
+                                        command,
+                                        arguments,
+                                        rows,
+                                        TracingSubject.withCopies(selected, arguments.text("traces", ""), collector))
+                                .run();
+                    }
+                },
                 commandLine);
     }
 
@@ -87,6 +111,9 @@ final class ProxyComparison {
         var tables = new ArrayList<>(List.of(report.table()));
         if (arguments.flag("workers")) {
             tables.add(contention.table());
+        }
+        if (arguments.flag("traces")) {
+            tables.add(TracingSubject.table(subjects, measurements, requests));
         }
         VariantRatios.of(measurements).table(arguments).ifPresent(tables::add);
         BenchOutput.print(command, arguments, versions, tables, report.problems());
@@ -125,7 +152,7 @@ final class ProxyComparison {
                 var clock = CpuClock.ofThisMachine();
                 for (var row : rows) {
                     RealtimePriority.set(row.load() instanceof FixedRateRequests);
-                    measurements.addAll(measure(new Trial(bench, clock, row, contention), running));
+                    measurements.addAll(measure(new Trial(bench, clock, row, contention, requests), running));
                 }
                 return measurements;
             } finally {
@@ -147,17 +174,24 @@ final class ProxyComparison {
     }
 
     /** One row on a workbench. */
-    private record Trial(ProxyTestbed bench, CpuClock clock, ProxyScenario row, ContentionReport contention) {
+    private record Trial(
+            ProxyTestbed bench,
+            CpuClock clock,
+            ProxyScenario row,
+            ContentionReport contention,
+            Map<String, Long> requests) {
         /** @param most requests a second that each subject can take */
         Trial at(Collection<Double> most) {
-            return most.isEmpty() ? this : new Trial(bench, clock, row.at(Collections.min(most)), contention);
+            return most.isEmpty() ? this : new Trial(bench, clock, row.at(Collections.min(most)), contention, requests);
         }
 
         List<RoundMeasurement> round(List<ProxyTestbed.Running> serving, int number, int seconds)
                 throws IOException, InterruptedException {
-            return row.load()
+            List<RoundMeasurement> measured = row.load()
                     .turns(seconds)
                     .measure(serving, each -> new ProxyRound(bench, clock, each, row, number, contention), number);
+            measured.forEach(each -> requests.merge(each.subject(), each.load().completed(), Long::sum));
+            return measured;
         }
     }
 

@@ -21,6 +21,7 @@ public sealed interface ProxySubject extends BenchSubject
                 NginxHttp,
                 CaddyHttp,
                 TraefikHttp,
+                TracingSubject,
                 HeadgateTcp,
                 HaproxyTcp,
                 NginxStream,
@@ -99,7 +100,7 @@ public sealed interface ProxySubject extends BenchSubject
                 case HaproxyHttp _, HaproxyTcp _ -> programs.add("haproxy");
                 case CaddyHttp _, TraefikHttp _, NginxStream _ -> programs.add(subject.name());
                 case KernelNat _ -> programs.add("nft");
-                case NginxHttp _, HeadgateHttp _, HeadgateTcp _, NoProxy _ -> {}
+                case NginxHttp _, HeadgateHttp _, HeadgateTcp _, NoProxy _, TracingSubject _ -> {}
             }
         }
         return programs;

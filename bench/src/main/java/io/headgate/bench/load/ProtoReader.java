@@ -1,4 +1,4 @@
-package io.headgate.bench.store;
+package io.headgate.bench.load;
 
 import io.headgate.bench.process.BenchFailure;
 import java.nio.charset.StandardCharsets;
@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
  * Reads one protobuf message field by field: {@link #next}, then {@link #field} and the value by its type. Skipped
  * values cost nothing. Confined to one thread.
  */
-final class ProtoReader {
+public final class ProtoReader {
     private final byte[] bytes;
     private final int end;
     private int position;
@@ -15,7 +15,7 @@ final class ProtoReader {
     private long number;
     private int valueStart;
 
-    ProtoReader(byte[] bytes) {
+    public ProtoReader(byte[] bytes) {
         this(bytes, 0, bytes.length);
     }
 
@@ -30,7 +30,7 @@ final class ProtoReader {
      *
      * @throws BenchFailure when the bytes are no protobuf message
      */
-    boolean next() {
+    public boolean next() {
         if (position == end) {
             return false;
         }
@@ -46,22 +46,22 @@ final class ProtoReader {
         return true;
     }
 
-    int field() {
+    public int field() {
         return field;
     }
 
     /** The value of a field of type int64, uint64, bool or enum. */
-    long number() {
+    public long number() {
         return number;
     }
 
     /** The value of a field of bytes as ISO 8859-1 text, a character per byte. */
-    String text() {
+    public String text() {
         return new String(bytes, valueStart, position - valueStart, StandardCharsets.ISO_8859_1);
     }
 
     /** The value of a field that is a message. */
-    ProtoReader message() {
+    public ProtoReader message() {
         return new ProtoReader(bytes, valueStart, position);
     }
 
@@ -90,7 +90,7 @@ final class ProtoReader {
     }
 
     private BenchFailure broken(String what) {
-        return new BenchFailure("answer: " + what + " at byte " + position + " of " + end
-                + " (expected: a protobuf message of etcd's API)");
+        return new BenchFailure(
+                "answer: " + what + " at byte " + position + " of " + end + " (expected: a protobuf message)");
     }
 }
