@@ -31,7 +31,10 @@ public final class SavedVariables {
         Variable variable = reference.variable();
         if (!variable.isLate()) {
             Integer position = positions.get(reference);
-            return position == null ? "" : values[position];
+            String saved = position == null ? "" : values[position];
+            // A log saves its variables before the request is routed, and so before it has a trace.
+            boolean isOfTrace = variable == Variable.TRACE_ID || variable == Variable.SPAN_ID;
+            return isOfTrace && "".equals(saved) ? late.other(variable) : saved;
         }
         return switch (variable) {
             case USER, CLAIM -> VariableValues.ofUser(reference, late.user());

@@ -39,9 +39,9 @@ public record TracePlan(TraceSink sink, double sample, boolean isOptIn, boolean 
         if (!hasJoined) {
             context.startTrace(random.nextLong(), random.nextLong());
         }
-        boolean isSampled = hasJoined && trustedClients.contains(client)
-                ? context.isSampled()
-                : random.nextDouble() < (ownSample == null ? sample : ownSample);
+        boolean followsClient = hasJoined && trustedClients.contains(client);
+        boolean isSampled =
+                followsClient ? context.isSampled() : random.nextDouble() < (ownSample == null ? sample : ownSample);
         context.startSpan(random.nextLong(), isSampled);
     }
 }
