@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * A sampled span of work that belongs to no client's request, such as an attempt to deliver an event.
  *
  * @param parentSpanId 0 if it starts its trace
- * @param traceState the trace's {@code tracestate}, or null
+ * @param traceState the vendors' state of the trace, or null
  * @param attributes values are {@code String}s or {@code Long}s
  * @param error the description of its failure; null if it has succeeded
  */
