@@ -49,6 +49,11 @@ public final class PeerQueryClient {
         this.patience = patience;
     }
 
+    /** Returns a client that gives nodes this long to start responding. */
+    public PeerQueryClient withTimeout(Duration timeout) {
+        return new PeerQueryClient(self, nodes, seal, tls, timeout);
+    }
+
     /** Asks for rows. Gives a reply for each node; those that were asked come last. */
     List<PeerQueryResult> ask(Request request, List<PeerQuery.Part> parts) {
         return ask(

@@ -43,7 +43,9 @@ public final class ResponsiveChart {
     }
 
     // The model of responsive-chart.html. Positions are percentages of the width or the height.
-    record Outline(String path, String color) {}
+    record Outline(String path, String color, boolean isDashed) {}
+
+    record Band(double x, double width, String tooltip) {}
 
     record Marker(double x, double y, String path, String color, String tooltip) {}
 
@@ -56,6 +58,8 @@ public final class ResponsiveChart {
     private final List<Outline> areas = new ArrayList<>();
     private final List<Outline> lines = new ArrayList<>();
     private final List<Marker> markers = new ArrayList<>();
+    private final List<Marker> events = new ArrayList<>();
+    private final List<Band> bands = new ArrayList<>();
     private final List<Label> xTicks = new ArrayList<>();
     private final List<Label> yTicks = new ArrayList<>();
     private final List<Label> rules = new ArrayList<>();
@@ -92,32 +96,42 @@ public final class ResponsiveChart {
                 previous = top;
             }
         }
-        areas.add(new Outline(path + "H" + RESOLUTION + "V" + RESOLUTION + "z", color));
+        areas.add(new Outline(path + "H" + RESOLUTION + "V" + RESOLUTION + "z", color, /* isDashed= */ false));
         return this;
     }
 
     /** Adds a line through the points, which is clipped at the edges of the chart. A y of NaN leaves a gap. */
     public <T> ResponsiveChart line(List<T> points, ToDoubleFunction<T> x, ToDoubleFunction<T> y, String color) {
+        return line(points, x, y, color, /* isDashed= */ false);
+    }
+
+    /** Like {@link #line}, for values that are uncertain. */
+    public <T> ResponsiveChart dashedLine(List<T> points, ToDoubleFunction<T> x, ToDoubleFunction<T> y, String color) {
+        return line(points, x, y, color, /* isDashed= */ true);
+    }
+
+    private <T> ResponsiveChart line(
+            List<T> points, ToDoubleFunction<T> x, ToDoubleFunction<T> y, String color, boolean isDashed) {
         List<String> segment = new ArrayList<>();
         for (T point : points) {
             double value = y.applyAsDouble(point);
             if (Double.isNaN(value)) {
-                endSegment(segment, color);
+                endSegment(segment, color, isDashed);
             } else {
                 segment.add(scaled(x(x.applyAsDouble(point))) + "," + scaled(y(value)));
             }
         }
-        endSegment(segment, color);
+        endSegment(segment, color, isDashed);
         return this;
     }
 
-    private void endSegment(List<String> points, String color) {
+    private void endSegment(List<String> points, String color, boolean isDashed) {
         if (points.size() == 1) {
             // A line needs two points. With round caps, one of length zero is a dot.
             points.add(points.getFirst());
         }
         if (!points.isEmpty()) {
-            lines.add(new Outline(String.join(" ", points), color));
+            lines.add(new Outline(String.join(" ", points), color, isDashed));
         }
         points.clear();
     }
@@ -126,6 +140,24 @@ public final class ResponsiveChart {
     public ResponsiveChart marker(double x, double y, Shape shape, String color, String tooltip) {
         if (xAxis.contains(x) && yAxis.contains(y)) {
             markers.add(new Marker(x(x), y(y), shape.path, color, tooltip));
+        }
+        return this;
+    }
+
+    /** Adds a vertical line with a marker above the chart, if the value is on the axis. */
+    public ResponsiveChart event(double x, Shape shape, String color, String tooltip) {
+        if (xAxis.contains(x)) {
+            events.add(new Marker(x(x), 0, shape.path, color, tooltip));
+        }
+        return this;
+    }
+
+    /** Shades the part of the chart between two values of the horizontal axis. */
+    public ResponsiveChart band(double from, double to, String tooltip) {
+        double left = Math.max(0, x(from));
+        double right = Math.min(100, x(to));
+        if (right > left) {
+            bands.add(new Band(left, Math.round(100 * (right - left)) / 100.0, tooltip));
         }
         return this;
     }
@@ -165,6 +197,8 @@ public final class ResponsiveChart {
                 entry("areas", areas),
                 entry("lines", lines),
                 entry("markers", markers),
+                entry("events", events),
+                entry("bands", bands),
                 entry("xTicks", xTicks),
                 entry("yTicks", yTicks),
                 entry("rules", rules)));

@@ -8,20 +8,20 @@ import io.headgate.base.Json;
 import io.headgate.configuration.model.AdminRole;
 import io.headgate.console.data.SharedReading.Loader;
 import io.headgate.fleet.membership.NodeRegistry;
+import io.headgate.fleet.membership.NodeReport;
 import io.headgate.rollout.state.RolloutView;
-import io.headgate.systables.TrafficHistory;
+import io.headgate.systables.TrafficKey;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The readings that all viewers of a node's console share. A method blocks for at most a moment. Thread-safe. */
@@ -40,13 +40,16 @@ public final class ConsoleData {
     /** The number of readings with parameters that are kept. */
     private static final int MAX_KEYED = 64;
 
+    /** The number of series that are kept, each of which has a hundred points of every node. */
+    private static final int MAX_SERIES = 24;
+
     private final ConsoleSources sources;
     private final AdminApi api;
     private final InstantSource clock;
 
     private final SharedReading<FleetSnapshot> fleet;
-    private final SharedReading<TrafficSeries> traffic;
-    private final SharedReading<List<DataRow>> events;
+    private final SharedReading<List<ChangeMark>> marks;
+    private final SharedReading<FleetEvents> events;
     private final SharedReading<StoreSurvey> members;
     private final SharedReading<List<NodeRegistry.Entry>> absentNodes;
     private final SharedReading<ConfigHistory> history;
@@ -57,22 +60,28 @@ public final class ConsoleData {
     private final LinkedHashMap<List<Object>, SharedReading<?>> keyed =
             new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
 
+    /** Like {@link #keyed}. */
+    private final LinkedHashMap<List<Object>, SharedReading<TrafficSeries>> series =
+            new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
+
+    /** The names of the running nodes at the last call of {@link #lostNodes}. Any thread reads and writes it. */
+    private volatile Set<String> running = Set.of();
+
     public ConsoleData(ConsoleSources sources, AdminApi api, InstantSource clock) {
         this.sources = sources;
         this.api = api;
         this.clock = clock;
         fleet = new SharedReading<>(
                 "the state of the nodes",
-                _ -> new FleetSnapshot(sources, api, clock.instant()),
+                previous -> new FleetSnapshot(sources, api, previous, clock.instant()),
                 snapshot -> interval(FAST, snapshot.rows().size()),
                 System::nanoTime);
-        traffic = new SharedReading<>(
-                "the traffic history",
-                previous -> new TrafficSeries(rows(TrafficHistory.TABLE), previous, clock.instant()),
-                series -> interval(SLOW, series.size()),
-                System::nanoTime);
         events = new SharedReading<>(
-                "the events", _ -> newestEvents(), all -> interval(FAST, all.size()), System::nanoTime);
+                "the events",
+                previous -> new FleetEvents(sources, previous, clock.instant()),
+                all -> interval(FAST, all.size()),
+                System::nanoTime);
+        marks = every(SLOW, "the changes", _ -> readMarks());
         members = every(SLOW, "the store's members", _ -> StoreSurvey.read(store(), clock.instant()));
         absentNodes = every(SLOW, "the list of lost nodes", _ -> NodeRegistry.absent(store().client()));
         history = every(FAST, "the configuration history", previous -> ConfigHistory.read(store().client(), previous));
@@ -111,15 +120,16 @@ public final class ConsoleData {
         return Optional.of(Json.read(body.toByteArray(), RolloutView.class));
     }
 
-    private List<DataRow> rows(String table) {
-        return FleetRows.read(sources, Set.of(table), List.of()).rows(table);
-    }
-
-    private List<DataRow> newestEvents() {
-        return rows("events").reversed().stream()
-                .sorted(Comparator.comparing(
-                        row -> Objects.requireNonNullElse(row.time("time"), Instant.EPOCH), Comparator.reverseOrder()))
-                .toList();
+    private List<ChangeMark> readMarks() throws InterruptedException {
+        boolean hasStore = sources.store() != null;
+        ConfigHistory revisions = hasStore ? history.read().value() : null;
+        Map<String, List<DataRow>> own = FleetRows.readOwn(sources, ChangeMarks.TABLES);
+        Optional<RolloutView> latest = rollout.read().value();
+        return ChangeMarks.of(
+                own,
+                revisions == null ? List.of() : revisions.revisions(),
+                latest == null ? null : latest.orElse(null),
+                hasStore ? null : String.valueOf(sources.file().getFileName()));
     }
 
     public ConsoleSources sources() {
@@ -130,12 +140,48 @@ public final class ConsoleData {
         return fleet.read();
     }
 
-    public Reading<TrafficSeries> traffic() throws InterruptedException {
-        return traffic.read();
+    /** Returns the history of one object. The nodes send only that series. */
+    public Reading<TrafficSeries> traffic(TrafficKey key, TimeRange range) throws InterruptedException {
+        SharedReading<TrafficSeries> reading;
+        synchronized (series) {
+            reading = series.computeIfAbsent(
+                    List.of(key, range),
+                    _ -> new SharedReading<>(
+                            "the traffic history",
+                            previous -> TrafficSeries.read(sources, key, range, lostNodes(), previous, clock.instant()),
+                            loaded -> interval(SLOW, loaded.size()),
+                            System::nanoTime));
+            if (series.size() > MAX_SERIES) {
+                series.pollFirstEntry();
+            }
+        }
+        return reading.read();
+    }
+
+    /** Returns the configuration changes, drains and rollouts, newest first. */
+    public Reading<List<ChangeMark>> marks() throws InterruptedException {
+        return marks.read();
+    }
+
+    /** Returns the nodes that have died or cannot reach the store, as far as the store has last reported them. */
+    public Set<String> lostNodes() throws InterruptedException {
+        if (sources.store() == null) {
+            return Set.of();
+        }
+        Set<String> now = sources.peers().get().stream().map(NodeReport::node).collect(Collectors.toSet());
+        if (!now.containsAll(running)) {
+            absentNodes.invalidate();
+        }
+        running = now;
+        return Objects.requireNonNullElse(absentNodes.read().value(), List.<NodeRegistry.Entry>of()).stream()
+                .filter(node -> node.state() == NodeRegistry.State.LOST)
+                .map(NodeRegistry.Entry::node)
+                .filter(node -> !now.contains(node) && !node.equals(sources.node()))
+                .collect(Collectors.toSet());
     }
 
     /** Returns the events of all nodes, newest first. */
-    public Reading<List<DataRow>> events() throws InterruptedException {
+    public Reading<FleetEvents> events() throws InterruptedException {
         return events.read();
     }
 
@@ -202,7 +248,7 @@ public final class ConsoleData {
 
     /** Makes the next pages show the effect of a change. */
     public void invalidate() {
-        Stream.of(fleet, events, absentNodes, history, rollout).forEach(SharedReading::invalidate);
+        Stream.of(fleet, events, absentNodes, history, rollout, marks).forEach(SharedReading::invalidate);
         synchronized (keyed) {
             keyed.values().forEach(SharedReading::invalidate);
         }
@@ -210,7 +256,10 @@ public final class ConsoleData {
 
     /** Frees the large readings. Those of the store stay, because an outage would make them irreplaceable. */
     public void trim() {
-        Stream.of(fleet, traffic, events).forEach(SharedReading::clear);
+        Stream.of(fleet, events, marks).forEach(SharedReading::clear);
+        synchronized (series) {
+            series.clear();
+        }
         synchronized (keyed) {
             keyed.clear();
         }

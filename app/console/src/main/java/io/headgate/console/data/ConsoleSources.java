@@ -7,7 +7,9 @@ import io.headgate.sql.session.SqlEngine;
 import io.headgate.store.Store;
 import io.headgate.systables.SystemTableDefinition;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param file its configuration file or node file
  * @param configuration supplies the active configuration; null before the first
  * @param peers supplies the running nodes, as the store has last reported them
- * @param fleetTables supplies the per-node system tables with the rows of all nodes
+ * @param fleetTables returns the per-node system tables with the rows of all nodes that respond within a timeout
  * @param ownTables supplies the same tables with this node's rows only
  * @param sql supplies the SQL engine, which it may have to create
  * @param store null if the configuration is a file
@@ -28,7 +30,7 @@ public record ConsoleSources(
         Path file,
         Supplier<@Nullable Configuration> configuration,
         Supplier<List<NodeReport>> peers,
-        Supplier<List<SystemTableDefinition>> fleetTables,
+        Function<Duration, List<SystemTableDefinition>> fleetTables,
         Supplier<List<SystemTableDefinition>> ownTables,
         Supplier<SqlEngine> sql,
         @Nullable SharedStore store,

@@ -2,6 +2,7 @@ package io.headgate.console.data;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalDouble;
 
 /**
  * One endpoint as all nodes see it.
@@ -11,20 +12,44 @@ import java.util.Locale;
  * @param searchText its names in lower case
  */
 public record EndpointSummary(
-        String pool, String id, RowGroup nodes, StatusLevel level, String state, String reason, String searchText) {
+        String pool,
+        String id,
+        RowGroup nodes,
+        StatusLevel level,
+        String state,
+        String reason,
+        TrafficRates traffic,
+        String searchText) {
+    private static final String SLOW = "slow";
 
     /** Summarises the rows of the table {@code endpoints}, given the server errors that it has recently caused. */
-    static EndpointSummary of(RowGroup nodes, List<DataRow> recentErrors) {
+    static EndpointSummary of(RowGroup nodes, List<DataRow> recentErrors, CurrentTraffic traffic) {
         String pool = nodes.text("pool");
         String id = nodes.text("id");
         Status status = status(nodes, recentErrors);
+        TrafficRates rates = traffic.endpoint(pool, id);
+        OptionalDouble usual = traffic.fasterPeersMillis(pool, id);
+        if (status.level == StatusLevel.GOOD && usual.isPresent()) {
+            status = new Status(
+                    StatusLevel.WARNING,
+                    SLOW,
+                    "Median " + Math.round(rates.p50Millis()) + " ms; the pool's other endpoints take "
+                            + Math.max(1, Math.round(usual.getAsDouble())) + " ms");
+        }
         return new EndpointSummary(
-                pool, id, nodes, status.level, status.state, status.reason, (pool + " " + id).toLowerCase(Locale.ROOT));
+                pool,
+                id,
+                nodes,
+                status.level,
+                status.state,
+                status.reason,
+                rates,
+                (pool + " " + id).toLowerCase(Locale.ROOT));
     }
 
-    /** Returns the summary of one node's row. */
+    /** Returns the health in one node's row, without its traffic. */
     public static EndpointSummary ofNode(DataRow row) {
-        return of(new RowGroup(List.of(row)), List.of());
+        return of(new RowGroup(List.of(row)), List.of(), new CurrentTraffic(List.of()));
     }
 
     private record Status(StatusLevel level, String state, String reason) {}
@@ -75,9 +100,9 @@ public record EndpointSummary(
         return nodes.sum("requests") + nodes.sum("connect_failures");
     }
 
-    /** Returns the failed attempts and connections of all nodes. */
-    public long failures() {
-        return nodes.sum("failures") + nodes.sum("connect_failures");
+    /** Returns whether it is healthy, but much slower than the other endpoints of its pool. That is a warning. */
+    public boolean isSlow() {
+        return state.equals(SLOW);
     }
 
     public boolean isDrained() {

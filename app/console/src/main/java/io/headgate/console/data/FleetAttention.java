@@ -53,9 +53,9 @@ final class FleetAttention {
         String subject = "Node " + node.name();
         Href page = Href.to("node", node.name());
         DataRow status = node.status();
-        if (status == null) {
+        if (status == null || node.isSilent()) {
             warn(
-                    subject + " does not respond, so its traffic is missing here",
+                    subject + " does not respond, so its current values are missing here",
                     node.silence(),
                     page,
                     RunbookSection.NODE_SILENT);

@@ -4,6 +4,7 @@ import io.headgate.admin.AdminApi;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.SiteConfig;
+import io.headgate.systables.TrafficHistoryTables;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The state of all nodes at one time, grouped by object and indexed. Immutable. */
-public final class FleetSnapshot {
+public final class FleetSnapshot implements FleetData {
     private static final Set<String> TABLES = Set.of(
             "nodes",
             "listeners",
@@ -29,6 +30,8 @@ public final class FleetSnapshot {
             "routes",
             "dns_sites",
             "recent_errors",
+            TrafficHistoryTables.CURRENT,
+            TrafficHistoryTables.KEPT,
             "limits",
             "top_keys",
             "share_keys",
@@ -46,12 +49,14 @@ public final class FleetSnapshot {
             "tasks",
             "drills");
 
-    private static final Comparator<EndpointSummary> WORST_FIRST = Comparator.comparing(EndpointSummary::level);
+    private static final Comparator<EndpointSummary> WORST_FIRST = Comparator.comparing(
+            endpoint -> endpoint.level().or(endpoint.traffic().level()));
 
     private final FleetRows rows;
     private final @Nullable Configuration configuration;
     private final List<NodeSummary> nodes;
     private final RecentErrors errors;
+    private final CurrentTraffic traffic;
     private final Map<String, HostSummary> hostsById = new LinkedHashMap<>();
     private final Map<String, List<HostSummary>> hostsByListener = new HashMap<>();
     private final List<HostSummary> hosts;
@@ -79,14 +84,19 @@ public final class FleetSnapshot {
     }
 
     /** Queries all nodes. Blocks. */
-    FleetSnapshot(ConsoleSources sources, AdminApi api, Instant now) throws IOException {
-        rows = FleetRows.read(sources, TABLES, List.of());
+    FleetSnapshot(ConsoleSources sources, AdminApi api, @Nullable FleetSnapshot previous, Instant now)
+            throws IOException {
+        rows = FleetRows.renew(sources, TABLES, previous == null ? null : previous.rows, now);
+        traffic = new CurrentTraffic(rows.rows(TrafficHistoryTables.CURRENT));
         configuration = sources.configuration().get();
         nodes = NodeSummary.all(rows, sources.peers().get());
         errors = new RecentErrors(rows.rows("recent_errors"), now);
         List<DataRow> dnsSites = rows.where("dns_sites", "node", sources.node());
         hosts = indexHosts(dnsSites);
-        routes = hosts.stream().flatMap(host -> host.routes().stream()).toList();
+        routes = hosts.stream()
+                .flatMap(host -> host.routes().stream())
+                .sorted(Comparator.comparing(RouteSummary::level))
+                .toList();
         endpoints = indexEndpoints();
         routeIndex = new SearchIndex<>(routes, RouteSummary::searchText);
         endpointIndex = new SearchIndex<>(endpoints, EndpointSummary::searchText);
@@ -106,20 +116,26 @@ public final class FleetSnapshot {
         for (HostConfig host : configuration == null ? List.<HostConfig>of() : configuration.hosts()) {
             String id = host.id();
             List<RouteSummary> its = host.routes().stream()
-                    .map(route -> RouteSummary.of(id, route, counters.get(List.of(id, route.name()))))
+                    .map(route -> RouteSummary.of(
+                            id, route, counters.get(List.of(id, route.name())), traffic.route(id, route.name())))
+                    .sorted(Comparator.comparing(RouteSummary::level))
                     .toList();
-            var summary =
-                    HostSummary.of(host, its, sites.getOrDefault(host.pattern().toString(), List.of()));
+            var summary = HostSummary.of(
+                    host, its, sites.getOrDefault(host.pattern().toString(), List.of()), traffic.host(id));
             hostsById.put(id, summary);
-            host.listeners().forEach(listener -> add(hostsByListener, listener, summary));
         }
-        return List.copyOf(hostsById.values());
+        List<HostSummary> all = hostsById.values().stream()
+                .sorted(Comparator.comparing(HostSummary::level))
+                .toList();
+        all.forEach(host -> host.config().listeners().forEach(listener -> add(hostsByListener, listener, host)));
+        return all;
     }
 
     private List<EndpointSummary> indexEndpoints() {
         List<EndpointSummary> all = new ArrayList<>();
         for (RowGroup group : RowGroup.of(rows.rows("endpoints"), "pool", "id")) {
-            var endpoint = EndpointSummary.of(group, errors.current(errors.of(group.text("pool"), group.text("id"))));
+            var endpoint =
+                    EndpointSummary.of(group, errors.current(errors.of(group.text("pool"), group.text("id"))), traffic);
             all.add(endpoint);
             endpointsById.put(List.of(endpoint.pool(), endpoint.id()), endpoint);
             bySite.merge(group.text("site"), new Availability(endpoint.isAvailable() ? 1 : 0, 1), Availability::plus);
@@ -137,11 +153,13 @@ public final class FleetSnapshot {
             String name = group.text("name");
             poolsByName.put(
                     name,
-                    PoolSummary.of(group, members.getOrDefault(name, List.of()), users.getOrDefault(name, List.of())));
+                    PoolSummary.of(
+                            group,
+                            members.getOrDefault(name, List.of()),
+                            users.getOrDefault(name, List.of()),
+                            traffic.pool(name)));
         }
-        return poolsByName.values().stream()
-                .sorted(Comparator.comparing(PoolSummary::level))
-                .toList();
+        return poolsByName.values().stream().sorted(PoolSummary.WORST_FIRST).toList();
     }
 
     private static List<RowGroup> byExpiry(List<RowGroup> certificates, String column) {
@@ -177,6 +195,17 @@ public final class FleetSnapshot {
         return errors;
     }
 
+    /** Returns the current rates of hosts, routes, pools, endpoints and limits. */
+    public CurrentTraffic traffic() {
+        return traffic;
+    }
+
+    @Override
+    public List<MissingNode> missingNodes() {
+        return rows.missingNodes();
+    }
+
+    /** Returns all hosts, the worst first. */
     public List<HostSummary> hosts() {
         return hosts;
     }

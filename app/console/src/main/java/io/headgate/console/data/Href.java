@@ -27,6 +27,10 @@ public record Href(String page, Map<String, String> parameters, String anchor) {
         return to(page).with("name", name);
     }
 
+    public static Href toRoute(String host, String name) {
+        return to("route").with("host", host).with("name", name);
+    }
+
     public static Href toEndpoint(String pool, String id) {
         return to("endpoint").with("pool", pool).with("id", id);
     }

@@ -1,7 +1,6 @@
 package io.headgate.console.data;
 
 import io.headgate.fleet.membership.NodeReport;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -13,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One running node.
  *
- * @param status its row in the table {@code nodes}; null if it has not responded
+ * @param status its row in the table {@code nodes}; an earlier one or null if it has not responded
  * @param silence why it has not responded; otherwise empty
  * @param isOutdated whether its release lacks some of the tables and columns that the console reads
  */
@@ -21,8 +20,7 @@ public record NodeSummary(
         String name, String site, long revision, @Nullable DataRow status, String silence, boolean isOutdated) {
     /** Returns the nodes that have responded or are registered in the store, by name. */
     static List<NodeSummary> all(FleetRows rows, List<NodeReport> registered) {
-        Map<String, String> silences = new HashMap<>();
-        rows.silentNodes().forEach(row -> silences.put(row.text("node"), row.text("why")));
+
         Map<String, NodeSummary> nodes = new TreeMap<>();
         Set<String> outdated = registered.stream()
                 .filter(report -> report.featureLevel() == null)
@@ -30,7 +28,7 @@ public record NodeSummary(
                 .collect(Collectors.toSet());
         for (NodeReport report : registered) {
             String site = Objects.requireNonNullElse(report.site(), "");
-            String silence = silences.getOrDefault(report.node(), rows.problem());
+            String silence = silence(rows, report.node());
             nodes.put(
                     report.node(),
                     new NodeSummary(
@@ -45,12 +43,23 @@ public record NodeSummary(
                             row.text("shared_site"),
                             row.count("configuration_revision"),
                             row,
-                            "",
+                            silence(rows, name),
                             outdated.contains(name)));
         }
         return List.copyOf(nodes.values());
     }
 
+    private static String silence(FleetRows rows, String node) {
+        MissingNode silent = rows.silence(node);
+        return silent == null ? "" : silent.why();
+    }
+
+    /** Returns whether it has not responded to the last query, although it is registered in the store. */
+    public boolean isSilent() {
+        return status == null || !silence.isEmpty();
+    }
+
+    /** Returns whether it was serving when it last responded. */
     public boolean isServing() {
         return status != null && status.text("state").equals("serving");
     }

@@ -1,5 +1,6 @@
 package io.headgate.console.data;
 
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -17,17 +18,21 @@ public record PoolSummary(
         StatusLevel level,
         int available,
         long requests,
-        long failures) {
+        TrafficRates traffic) {
 
-    static PoolSummary of(RowGroup nodes, List<EndpointSummary> endpoints, List<RouteSummary> routes) {
+    public static final Comparator<PoolSummary> WORST_FIRST =
+            Comparator.comparing(pool -> pool.level.or(pool.traffic.level()));
+
+    static PoolSummary of(
+            RowGroup nodes, List<EndpointSummary> endpoints, List<RouteSummary> routes, TrafficRates traffic) {
         int available = 0;
         long requests = 0;
-        long failures = 0;
+
         boolean isImpaired = false;
         for (EndpointSummary endpoint : endpoints) {
             available += endpoint.isAvailable() ? 1 : 0;
             requests += endpoint.attempts();
-            failures += endpoint.failures();
+
             isImpaired |= endpoint.level().compareTo(StatusLevel.WARNING) <= 0;
         }
         boolean isFullyDrained = !endpoints.isEmpty() && endpoints.stream().allMatch(EndpointSummary::isDrained);
@@ -37,6 +42,6 @@ public record PoolSummary(
         } else {
             level = available == 0 ? StatusLevel.NEUTRAL : StatusLevel.GOOD;
         }
-        return new PoolSummary(nodes.text("name"), nodes, endpoints, routes, level, available, requests, failures);
+        return new PoolSummary(nodes.text("name"), nodes, endpoints, routes, level, available, requests, traffic);
     }
 }

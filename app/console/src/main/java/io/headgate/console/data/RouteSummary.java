@@ -16,18 +16,19 @@ public record RouteSummary(
         RouteConfig config,
         String conditions,
         @Nullable RowGroup nodes,
+        TrafficRates traffic,
         String searchText) {
-    static RouteSummary of(String host, RouteConfig config, @Nullable RowGroup nodes) {
+    static RouteSummary of(String host, RouteConfig config, @Nullable RowGroup nodes, TrafficRates traffic) {
         String conditions = MatchSummary.of(config.match());
         String text = String.join(" ", host, config.name(), conditions, String.join(" ", config.pools()));
-        return new RouteSummary(host, config, conditions, nodes, text.toLowerCase(Locale.ROOT));
+        return new RouteSummary(host, config, conditions, nodes, traffic, text.toLowerCase(Locale.ROOT));
     }
 
     public long responses() {
         return nodes == null ? 0 : nodes.sum("responses");
     }
 
-    public long serverErrors() {
-        return nodes == null ? 0 : nodes.sum("server_errors");
+    public StatusLevel level() {
+        return traffic.level();
     }
 }

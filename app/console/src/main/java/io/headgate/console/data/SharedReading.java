@@ -31,7 +31,7 @@ final class SharedReading<T> {
     /** Loads a value. It may block. */
     @FunctionalInterface
     interface Loader<T> {
-        T load(@Nullable T previous) throws IOException;
+        T load(@Nullable T previous) throws IOException, InterruptedException;
     }
 
     private final String source;
@@ -94,6 +94,8 @@ final class SharedReading<T> {
             failure = "The store is unavailable: " + e.getMessage();
         } catch (IOException | Refused | AbortedException | RefusedException e) {
             failure = ErrorText.of(e);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
             log.warn("console: cannot read {}", source, e);
         } finally {

@@ -6,5 +6,10 @@ public enum StatusLevel {
     WARNING,
     /** Deliberately out of use, or unknown. */
     NEUTRAL,
-    GOOD
+    GOOD;
+
+    /** Returns the worse of two levels. */
+    public StatusLevel or(StatusLevel other) {
+        return compareTo(other) <= 0 ? this : other;
+    }
 }

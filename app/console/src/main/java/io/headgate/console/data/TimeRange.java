@@ -43,6 +43,11 @@ public enum TimeRange {
         return length;
     }
 
+    /** Returns the time that one point of a chart covers. */
+    Duration step() {
+        return step;
+    }
+
     /** Returns the distance between two labels of the time axis. */
     public Duration tick() {
         return tick;

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.headgate.admin.AdminServer.Answer;
 import io.headgate.admin.AdminServer.Refused;
 import io.headgate.console.view.PageView;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
@@ -18,6 +19,7 @@ public enum ConsolePage {
     TRAFFIC(Mode.LIVE, TrafficPages::all),
     LISTENER(TRAFFIC, Mode.LIVE, TrafficPages::listener),
     HOST(TRAFFIC, Mode.LIVE, TrafficPages::host),
+    ROUTE(TRAFFIC, Mode.LIVE, TrafficPages::route),
     POOL(TRAFFIC, Mode.LIVE, TrafficPages::pool),
     ENDPOINT(TRAFFIC, Mode.LIVE, TrafficPages::endpoint),
     ERRORS(TRAFFIC, Mode.LIVE, ErrorsPage::render),
@@ -123,7 +125,9 @@ public enum ConsolePage {
                                 + request.caller().role().word()
                         : "",
                 SqlPage.isAvailable(request),
-                request.readings());
+                request.readings(),
+                mode == Mode.LIVE ? request.missingNodes() : List.of(),
+                request.now());
         return Answer.of(
                 view.status(),
                 "text/html; charset=utf-8",

@@ -1,5 +1,6 @@
 package io.headgate.console.pages;
 
+import io.headgate.console.data.CurrentTraffic;
 import io.headgate.console.data.DataRow;
 import io.headgate.console.data.FleetRows;
 import io.headgate.console.data.Href;
@@ -11,6 +12,7 @@ import io.headgate.console.view.Cell;
 import io.headgate.console.view.DataTable;
 import io.headgate.console.view.Formats;
 import io.headgate.console.view.PageView;
+import io.headgate.systables.TrafficKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,8 +33,6 @@ final class LimitPages {
                         .column(
                                 "Scope",
                                 limit -> Cell.of(limit.first().has("share_part_percent") ? "global" : "per node"))
-                        .number("Admitted", limit -> Cell.of(limit.sum("admitted")))
-                        .number("Rejected", LimitPages::rejected)
                         .number("Banned keys", limit -> Cell.of((long) limit.max("banned"))),
                 table(request, "Concurrency limits", rows, "concurrency_limits")
                         .column("Limit", LimitPages::name)
@@ -41,20 +41,18 @@ final class LimitPages {
                                 limit -> Cell.of(limit.sum("concurrency"))
                                         .withNote(limit.first().flag("adaptive") ? "adaptive" : ""))
                         .number("In flight", limit -> Cell.of(limit.sum("live")))
-                        .number("Waiting", limit -> Cell.of(limit.sum("waiting")))
-                        .number("Admitted", limit -> Cell.of(limit.sum("admitted")))
-                        .number("Rejected", LimitPages::rejected),
+                        .number("Waiting", limit -> Cell.of(limit.sum("waiting"))),
                 table(request, "Quotas", rows, "quotas")
                         .column("Limit", LimitPages::name)
                         .column("Quota", limit -> Cell.of(limit.text("quota")))
                         .column("Key", limit -> Cell.of(limit.text("key")))
                         .column(
                                 "Period ends",
-                                limit -> request.time(limit.first().time("period_end")))
-                        .number("Admitted", limit -> Cell.of(limit.sum("admitted")))
-                        .number("Rejected", LimitPages::rejected));
-        var view = new PageView("Limits").subtitle("Counters are the sums of all nodes, since each started.");
-        tables.forEach(view::addUnlessEmpty);
+                                limit -> request.time(limit.first().time("period_end"))));
+        var view = new PageView("Limits").subtitle(RateCells.WINDOW);
+        CurrentTraffic traffic = request.fleet().traffic();
+        tables.forEach(
+                table -> view.addUnlessEmpty(RateCells.decisions(table, limit -> traffic.limit(limit.text("name")))));
         return tables.stream().allMatch(DataTable::isEmpty)
                 ? view.add(new Banner(
                         StatusLevel.NEUTRAL,
@@ -92,8 +90,10 @@ final class LimitPages {
                         .add("Rate", Cell.of(limit.text("rate")))
                         .add("Burst", Cell.of(limit.first().count("burst")))
                         .add("Key", Cell.of(limit.text("key")))
-                        .add("Admitted", Cell.of(limit.sum("admitted")))
-                        .add("Rejected", rejected(limit)))
+                        .add("Admitted since start", Cell.of(limit.sum("admitted")))
+                        .add("Rejected since start", rejected(limit)))
+                .add(RateCells.decisionCards(request.fleet().traffic().limit(name)))
+                .add(TrafficCharts.of(request, TrafficKey.limit(name)))
                 .add(rejectedKeys(request, rows.where("top_keys", "limit_name", name)))
                 .add(nodes(request, nodes))
                 .addUnlessEmpty(keyShares(request, rows.where("share_keys", "limit_name", name)));
@@ -120,7 +120,7 @@ final class LimitPages {
     private static DataTable<DataRow> nodes(PageRequest request, List<DataRow> nodes) {
         var table = new DataTable<>("On each node", nodes)
                 .paged(request.self(), "nodes")
-                .column("Node", row -> Cell.of(row.text("node")));
+                .column("Node", request::nodeOf);
         if (nodes.getFirst().has("share_part_percent")) {
             table.hint("A node's share applies to each key whose rate is not divided by demand.")
                     .column("Share", row -> share(row, "share_part_percent"));
@@ -139,7 +139,7 @@ final class LimitPages {
                 .paged(request.self(), "shares")
                 .hint("The keys with the highest demand, as percentages of their rate.")
                 .column("Key", row -> Cell.code(row.text("key")))
-                .column("Node", row -> Cell.of(row.text("node")))
+                .column("Node", request::nodeOf)
                 .column("Share", row -> share(row, "has_percent"))
                 .number("Demand", row -> Cell.of(Formats.withUnit(row.decimal("wants_percent"), "%")));
     }

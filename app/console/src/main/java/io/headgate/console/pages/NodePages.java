@@ -1,12 +1,14 @@
 package io.headgate.console.pages;
 
 import io.headgate.console.data.DataRow;
+import io.headgate.console.data.FleetSnapshot;
 import io.headgate.console.data.NodeSummary;
 import io.headgate.console.data.StatusLevel;
 import io.headgate.console.view.Banner;
 import io.headgate.console.view.Cards;
 import io.headgate.console.view.Cell;
 import io.headgate.console.view.DataTable;
+import io.headgate.console.view.Formats;
 import io.headgate.console.view.InputForm;
 import io.headgate.console.view.PageView;
 import java.util.List;
@@ -19,9 +21,22 @@ final class NodePages {
 
     static Cell state(NodeSummary node) {
         DataRow status = node.status();
-        return status == null
-                ? Cell.badge(StatusLevel.NEUTRAL, "unknown")
+        if (status == null) {
+            return Cell.badge(StatusLevel.NEUTRAL, "unknown").withNote("does not respond");
+        }
+        return node.isSilent()
+                ? Cell.badge(StatusLevel.NEUTRAL, status.text("state")).withNote("when it last responded")
                 : Cell.badge(node.isServing() ? StatusLevel.GOOD : StatusLevel.WARNING, status.text("state"));
+    }
+
+    /** Returns how many of {@code total} nodes serve. One that is slow to respond is not known not to. */
+    static Cell count(FleetSnapshot fleet, long total) {
+        long silent = fleet.nodes().stream().filter(NodeSummary::isSilent).count();
+        long running = fleet.nodes().stream()
+                .filter(node -> node.isSilent() || node.isServing())
+                .count();
+        return Cell.of(Formats.count(running) + " of " + Formats.count(total))
+                .withNote(silent == 0 ? "serving" : "registered, " + Formats.count(silent) + " not responding");
     }
 
     static PageView node(PageRequest request) throws InterruptedException {
@@ -37,9 +52,7 @@ final class NodePages {
                 .add("Revision", Cell.of(node.revision()));
         DataRow status = node.status();
         if (status == null) {
-            return view.add(new Banner(
-                            StatusLevel.WARNING, "The node does not respond to queries.", List.of(node.silence())))
-                    .add(facts);
+            return view.add(facts);
         }
         facts.add("Applied", request.time(status.time("configuration_applied")))
                 .add("Started", request.time(status.time("started")))
@@ -93,7 +106,7 @@ final class NodePages {
         List<DataRow> events = request.search(
                 request.required(request.data().events()), event -> event.searchText("node", "kind", "message"));
         return new PageView("Events")
-                .subtitle("The recent events of all nodes, including the audit log.")
+                .subtitle("The recent events of the nodes, including the audit log.")
                 .add(InputForm.search(request.self(), "Search by node, kind or message"))
                 .add(table(request, events));
     }

@@ -16,9 +16,7 @@ import io.headgate.console.data.RowGroup;
 import io.headgate.console.data.RunbookSection;
 import io.headgate.console.data.StatusLevel;
 import io.headgate.console.data.StoreSurvey;
-import io.headgate.console.data.TimeRange;
-import io.headgate.console.data.TrafficSeries;
-import io.headgate.console.data.TrafficSeries.Point;
+import io.headgate.console.data.TrafficRates;
 import io.headgate.console.view.Banner;
 import io.headgate.console.view.Button;
 import io.headgate.console.view.Cards;
@@ -27,10 +25,8 @@ import io.headgate.console.view.DataTable;
 import io.headgate.console.view.Formats;
 import io.headgate.console.view.PageBlock;
 import io.headgate.console.view.PageView;
-import io.headgate.console.view.TimeCharts;
-import io.headgate.console.view.TimeCharts.Line;
 import io.headgate.fleet.membership.NodeRegistry;
-import io.headgate.report.Chart;
+import io.headgate.systables.TrafficKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -53,7 +49,7 @@ final class OverviewPage {
 
     static PageView render(PageRequest request) throws InterruptedException {
         FleetSnapshot fleet = request.fleet();
-        TrafficSeries traffic = request.optional(request.data().traffic());
+
         boolean hasStore = request.sources().store() != null;
         StoreSurvey store = hasStore ? request.optional(request.data().members()) : null;
         List<NodeRegistry.Entry> absent = Objects.requireNonNullElse(
@@ -66,10 +62,8 @@ final class OverviewPage {
         var view = new PageView("Overview")
                 .subtitle(configuration == null ? "This node has no configuration yet." : configuration.summary());
         RolloutPage.addNotice(request, fleet, view);
-        view.add(figures(fleet, traffic, absent, store)).add(attention(request, fleet, absent, store));
-        if (traffic != null) {
-            view.add(charts(request, traffic));
-        }
+        view.add(figures(fleet, absent, store)).add(attention(request, fleet, absent, store));
+        view.add(TrafficCharts.of(request, TrafficKey.TOTAL));
         return view.addUnlessEmpty(sites(request, fleet))
                 .addUnlessEmpty(writers(request, fleet))
                 .addUnlessEmpty(dns(fleet.dns()))
@@ -77,17 +71,14 @@ final class OverviewPage {
                 .addUnlessEmpty(absentNodes(request, absent));
     }
 
-    private static Cards figures(
-            FleetSnapshot fleet,
-            @Nullable TrafficSeries traffic,
-            List<NodeRegistry.Entry> absent,
-            @Nullable StoreSurvey store) {
-        Point now = traffic == null ? Point.UNKNOWN : traffic.current();
-        long serving = fleet.nodes().stream().filter(NodeSummary::isServing).count();
+    private static Cards figures(FleetSnapshot fleet, List<NodeRegistry.Entry> absent, @Nullable StoreSurvey store) {
+
+        TrafficRates now = fleet.traffic().total();
+
         long nodes = fleet.nodes().size() + lost(absent).count();
         Availability endpoints = fleet.availability();
         Cards cards = Cards.figures()
-                .add("Requests", Cell.of(Formats.withUnit(now.rate(), "/s")).withNote("all nodes"))
+                .add("Requests", Cell.of(Formats.withUnit(now.rate(), "/s")).withNote("all routes"))
                 .add(
                         "Server errors",
                         Cell.of(Formats.withUnit(now.errorPercent(), "%")).withNote("of responses"))
@@ -98,7 +89,7 @@ final class OverviewPage {
                         "Endpoints",
                         Cell.of(fraction(endpoints.available(), endpoints.total()))
                                 .withNote("available"))
-                .add("Nodes", Cell.of(fraction(serving, nodes)).withNote("serving"));
+                .add("Nodes", NodePages.count(fleet, nodes));
         return store == null
                 ? cards
                 : cards.add(
@@ -151,22 +142,6 @@ final class OverviewPage {
                         "Problem",
                         item -> Cell.of(item.title()).linkedTo(item.page()).withNote(item.detail()))
                 .buttons(item -> List.of(new Button("Runbook", "Runbook: " + item.title(), Href.to(item.runbook()))));
-    }
-
-    private static PageBlock charts(PageRequest request, TrafficSeries traffic) {
-        List<Point> points = traffic.points(TimeRange.of(request.parameter("range")));
-        return new TimeCharts<>(request.self(), traffic.end(), points, Point::millis)
-                .add("Request rate", "requests/s", List.of(new Line<>("All routes", Chart.SKY_BLUE, Point::rate)))
-                .add(
-                        "Server errors",
-                        "% of responses",
-                        List.of(new Line<>("5xx", Chart.VERMILION, Point::errorPercent)))
-                .add(
-                        "Latency",
-                        "ms",
-                        List.of(
-                                new Line<>("p50", Chart.GREEN, Point::p50Millis),
-                                new Line<>("p99", Chart.ORANGE, Point::p99Millis)));
     }
 
     static DataTable<SiteConfig> sites(PageRequest request, FleetSnapshot fleet) {

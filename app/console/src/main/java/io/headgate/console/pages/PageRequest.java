@@ -9,11 +9,14 @@ import io.headgate.configuration.model.AdminConfig;
 import io.headgate.console.data.ConsoleData;
 import io.headgate.console.data.ConsoleSources;
 import io.headgate.console.data.DataRow;
+import io.headgate.console.data.FleetData;
 import io.headgate.console.data.FleetSnapshot;
 import io.headgate.console.data.Href;
+import io.headgate.console.data.MissingNode;
 import io.headgate.console.data.Reading;
 import io.headgate.console.data.SearchIndex;
 import io.headgate.console.view.Cell;
+import io.headgate.console.view.Formats;
 import java.io.IOException;
 import java.io.Serial;
 import java.io.UncheckedIOException;
@@ -22,6 +25,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -152,6 +156,38 @@ public final class PageRequest {
 
     List<Reading<?>> readings() {
         return readings;
+    }
+
+    /** Returns the nodes whose current data the readings so far lack, by name. */
+    List<MissingNode> missingNodes() throws InterruptedException {
+        Map<String, MissingNode> missing = new TreeMap<>();
+        boolean showsNodes = false;
+        for (Reading<?> reading : readings) {
+            if (reading.value() instanceof FleetData value) {
+                showsNodes = true;
+                value.missingNodes().forEach(node -> missing.putIfAbsent(node.name(), node));
+            }
+        }
+        if (showsNodes) {
+            for (String node : data.lostNodes()) {
+                missing.putIfAbsent(node, new MissingNode(node, MissingNode.Cause.LOST, "", /* lastSeen= */ null));
+            }
+        }
+        return List.copyOf(missing.values());
+    }
+
+    /** Returns the name of the node that reported a row, with the row's age if the node has not responded since. */
+    Cell nodeOf(DataRow row) {
+        String name = row.text("node");
+        for (Reading<?> reading : readings) {
+            MissingNode silent = reading.value() instanceof FleetSnapshot fleet
+                    ? fleet.rows().silence(name)
+                    : null;
+            if (silent != null && silent.lastSeen() != null) {
+                return Cell.of(name).withNote("as of " + Formats.relative(silent.lastSeen(), now));
+            }
+        }
+        return Cell.of(name);
     }
 
     static Refused notFound(String kind, String name) {

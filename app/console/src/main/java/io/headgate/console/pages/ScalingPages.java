@@ -98,7 +98,9 @@ final class ScalingPages {
         ScalingSeries series = request.optional(request.data().scaling(name, TimeRange.of(request.parameter("range"))));
         if (series != null) {
             view.add(new TimeCharts<>(request.self(), series.end(), series.points(), Point::millis)
-                    .add("Load", "requests in flight", List.of(new Line<>("All nodes", Chart.SKY_BLUE, Point::load)))
+                    .marking(TrafficCharts.marks(request))
+                    .lacking(Point::missing)
+                    .add("Load", "requests in flight", List.of(new Line<>("In flight", Chart.SKY_BLUE, Point::load)))
                     .addCounts(
                             "Size",
                             "replicas",

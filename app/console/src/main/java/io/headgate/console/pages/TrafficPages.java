@@ -10,23 +10,27 @@ import io.headgate.console.data.FleetSnapshot;
 import io.headgate.console.data.HostSummary;
 import io.headgate.console.data.Href;
 import io.headgate.console.data.PoolSummary;
+import io.headgate.console.data.RouteSummary;
 import io.headgate.console.data.RowGroup;
 import io.headgate.console.data.StatusLevel;
 import io.headgate.console.view.Banner;
+import io.headgate.console.view.Button;
 import io.headgate.console.view.Cards;
 import io.headgate.console.view.Cell;
 import io.headgate.console.view.DataTable;
-import io.headgate.console.view.Formats;
 import io.headgate.console.view.InputForm;
 import io.headgate.console.view.PageView;
 import io.headgate.console.view.Tabs;
+import io.headgate.systables.TrafficKey;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The pages that lead from a listener through its hosts, routes and pools to an endpoint. Stateless. */
 final class TrafficPages {
-    private static final String COUNTERS = "Counters are the sums of all nodes, since each started.";
+    private static final String SINCE_START = "since the nodes started";
 
     private TrafficPages() {}
 
@@ -43,7 +47,7 @@ final class TrafficPages {
         FleetSnapshot fleet = request.fleet();
         var tables = new TrafficTables(request, fleet);
         PageView view = new PageView("Traffic")
-                .subtitle(COUNTERS)
+                .subtitle(RateCells.WINDOW)
                 .add(tabs(request))
                 .add(InputForm.search(request.self(), "Search hosts, routes, pools and endpoints"));
         String query = request.parameter("q");
@@ -75,7 +79,7 @@ final class TrafficPages {
                 .subtitle("Protocol " + nodes.getFirst().text("protocol"))
                 .add(new DataTable<>("On each node", nodes)
                         .paged(request.self(), "nodes")
-                        .column("Node", row -> Cell.of(row.text("node")))
+                        .column("Node", request::nodeOf)
                         .column("Address", row -> Cell.code(row.text("bind")))
                         .number("Open", row -> Cell.of(row.count("open")))
                         .number("Accepted", row -> Cell.of(row.count("accepted")))
@@ -103,8 +107,14 @@ final class TrafficPages {
         var tables = new TrafficTables(request, fleet);
         HostConfig config = host.config();
         return new PageView("Host " + name)
-                .subtitle(COUNTERS)
+                .subtitle(RateCells.WINDOW)
+                .buttons(requestButtons(Map.of("host", name)))
                 .buttons(ConfigurationPages.definition(request, "hosts/" + name))
+                .add(RateCells.responseCards(host.traffic()))
+                .addUnlessEmpty(ErrorReasons.table(request, fleet, name, ""))
+                .add(TrafficCharts.of(request, TrafficKey.host(name)))
+                .addUnlessEmpty(tables.routes("Routes", host.routes()))
+                .addUnlessEmpty(tables.pools(pools(fleet, config.pools())))
                 .add(Cards.facts()
                         .add("Listeners", Cell.of(ProblemCollector.listed(config.listeners())))
                         .add(
@@ -113,16 +123,54 @@ final class TrafficPages {
                                         .map(String::valueOf)
                                         .toList())))
                         .add("Route order", Cell.of(config.routeOrder().word()))
-                        .add("Responses", Cell.of(host.responses()))
-                        .add("Server errors", Cell.of(Formats.percent(host.serverErrors(), host.responses()))))
-                .addUnlessEmpty(tables.routes("Routes", host.routes()))
-                .addUnlessEmpty(tables.pools(config.pools().stream()
-                        .flatMap(pool -> fleet.pool(pool).stream())
-                        .toList()))
+                        .add("Responses", Cell.of(host.responses()).withNote(SINCE_START)))
                 .addUnlessEmpty(new DataTable<>("DNS", host.dnsSites())
                         .column("Site", site -> Cell.of(site.text("site")))
                         .column("State", ExplainPage::siteState)
                         .column("Reason", site -> Cell.of(site.text("reason"))));
+    }
+
+    static PageView route(PageRequest request) throws InterruptedException {
+        String host = request.parameter("host");
+        String name = request.parameter("name");
+        FleetSnapshot fleet = request.fleet();
+        RouteSummary route = fleet.host(host).stream()
+                .flatMap(its -> its.routes().stream())
+                .filter(each -> each.config().name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> PageRequest.notFound("route", name + " of host " + host));
+        var tables = new TrafficTables(request, fleet);
+        TrafficKey key = TrafficKey.route(host, name);
+        return new PageView("Route " + name)
+                .subtitle(RateCells.WINDOW)
+                .buttons(requestButtons(Map.of("host", host, "route", name)))
+                .buttons(ConfigurationPages.definition(request, "hosts/" + host))
+                .add(Cards.facts()
+                        .add("Host", Cell.of(host).linkedTo(Href.to("host", host)))
+                        .add("Matches", Cell.of(route.conditions()))
+                        .add("Action", tables.action(route))
+                        .add("Responses", Cell.of(route.responses()).withNote(SINCE_START)))
+                .add(RateCells.responseCards(route.traffic()))
+                .addUnlessEmpty(ErrorReasons.table(request, fleet, host, name))
+                .add(TrafficCharts.of(request, key))
+                .addUnlessEmpty(tables.pools(pools(fleet, route.config().pools())))
+                .addUnlessEmpty(tables.responsesByNode(route.nodes(), key));
+    }
+
+    private static List<PoolSummary> pools(FleetSnapshot fleet, List<String> names) {
+        return names.stream()
+                .flatMap(pool -> fleet.pool(pool).stream())
+                .sorted(PoolSummary.WORST_FIRST)
+                .toList();
+    }
+
+    /** Returns the links to the live requests of an object and, for a host or a route, to its recent errors. */
+    private static List<Button> requestButtons(Map<String, String> filter) {
+        Map<String, String> parameters = new TreeMap<>(filter);
+        Button tail = Button.of("Live requests", Href.of("tail", parameters));
+        return filter.containsKey("host")
+                ? List.of(tail, Button.of("Recent errors", Href.of("errors", parameters)))
+                : List.of(tail);
     }
 
     static PageView pool(PageRequest request) throws InterruptedException {
@@ -131,13 +179,15 @@ final class TrafficPages {
         PoolSummary pool = fleet.pool(name).orElseThrow(() -> PageRequest.notFound("pool", name));
         var tables = new TrafficTables(request, fleet);
         return new PageView("Pool " + name)
-                .subtitle(COUNTERS)
+                .subtitle(RateCells.WINDOW)
+                .buttons(requestButtons(Map.of("pool", name)))
                 .buttons(ConfigurationPages.definition(request, "pools/" + name))
                 .add(Cards.facts()
                         .add("Available endpoints", TrafficTables.availability(pool))
                         .add("Policy", Cell.of(pool.nodes().text("policy")))
-                        .add("Attempts", Cell.of(pool.requests()))
-                        .add("Failed", Cell.of(pool.failures())))
+                        .add("Attempts", Cell.of(pool.requests()).withNote(SINCE_START)))
+                .add(RateCells.attemptCards(pool.traffic()))
+                .add(TrafficCharts.of(request, TrafficKey.pool(name)))
                 .add(InputForm.search(request.self(), "Search endpoints"))
                 .add(tables.endpoints(request.search(pool.endpoints(), EndpointSummary::searchText)))
                 .addUnlessEmpty(tables.routes("Routes to this pool", pool.routes()));
@@ -151,7 +201,10 @@ final class TrafficPages {
                 fleet.endpoint(pool, id).orElseThrow(() -> PageRequest.notFound("endpoint", id + " in pool " + pool));
         var tables = new TrafficTables(request, fleet);
         DataRow first = endpoint.nodes().first();
+        TrafficKey key = TrafficKey.endpoint(pool, id);
         return new PageView("Endpoint " + id)
+                .subtitle(RateCells.WINDOW)
+                .buttons(requestButtons(Map.of("pool", pool, "endpoint", id)))
                 .buttons(tables.drainButton(endpoint))
                 .add(Cards.facts()
                         .add("Health", TrafficTables.health(endpoint))
@@ -159,17 +212,16 @@ final class TrafficPages {
                         .add("Site", Cell.of(first.text("site")))
                         .add("Weight", Cell.of(first.count("weight")))
                         .add("Resolves to", Cell.code(String.join(" ", first.texts("name_addresses")))))
-                .add(new DataTable<>("As each node sees it", endpoint.nodes().rows())
-                        .paged(request.self(), "nodes")
-                        .column("Node", row -> Cell.of(row.text("node")))
-                        .column("Health", row -> TrafficTables.health(EndpointSummary.ofNode(row)))
-                        .number("In flight", row -> Cell.of(row.count("in_flight")))
-                        .number("Connections", row -> Cell.of(row.count("open_connections")))
-                        .number(
-                                "Attempts",
-                                row -> Cell.of(EndpointSummary.ofNode(row).attempts()))
-                        .number("Failed", row -> Cell.of(row.count("failures") + row.count("connect_failures")))
-                        .number("Latency", row -> TrafficTables.latency(row.decimal("latency_millis"))))
+                .add(RateCells.attemptCards(endpoint.traffic()))
+                .add(TrafficCharts.of(request, key))
+                .add(RateCells.attempts(
+                        new DataTable<>("As each node sees it", endpoint.nodes().rows())
+                                .paged(request.self(), "nodes")
+                                .column("Node", request::nodeOf)
+                                .column("Health", row -> TrafficTables.health(EndpointSummary.ofNode(row)))
+                                .number("In flight", row -> Cell.of(row.count("in_flight")))
+                                .number("Connections", row -> Cell.of(row.count("open_connections"))),
+                        row -> fleet.traffic().on(row.text("node"), key)))
                 .add(ErrorsPage.table(request, fleet.errors().of(pool, id))
                         .ifEmpty("No recent request has failed at this endpoint."));
     }

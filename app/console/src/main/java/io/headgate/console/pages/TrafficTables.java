@@ -1,6 +1,7 @@
 package io.headgate.console.pages;
 
 import io.headgate.configuration.yaml.ProblemCollector;
+import io.headgate.console.data.DataRow;
 import io.headgate.console.data.EndpointSummary;
 import io.headgate.console.data.FleetSnapshot;
 import io.headgate.console.data.HostSummary;
@@ -8,11 +9,14 @@ import io.headgate.console.data.Href;
 import io.headgate.console.data.PoolSummary;
 import io.headgate.console.data.RouteSummary;
 import io.headgate.console.data.RowGroup;
+import io.headgate.console.data.StatusLevel;
 import io.headgate.console.view.Button;
 import io.headgate.console.view.Cell;
 import io.headgate.console.view.DataTable;
 import io.headgate.console.view.Formats;
+import io.headgate.systables.TrafficKey;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The tables of listeners, hosts, routes, pools and endpoints, which several pages show. */
 record TrafficTables(PageRequest request, FleetSnapshot fleet) {
@@ -29,21 +33,43 @@ record TrafficTables(PageRequest request, FleetSnapshot fleet) {
                 .column("Protocol", group -> Cell.of(group.text("protocol")))
                 .column("Address", group -> Cell.code(group.text("bind")))
                 .number("Open", group -> Cell.of(group.sum("open")))
-                .number("Accepted", group -> Cell.of(group.sum("accepted")))
-                .number("Requests", group -> Cell.of(group.sum("requests")));
+                .number("Accepted since start", group -> Cell.of(group.sum("accepted")))
+                .number("Requests since start", group -> Cell.of(group.sum("requests")));
     }
 
     DataTable<HostSummary> hosts(List<HostSummary> hosts) {
-        return new DataTable<>("Hosts", hosts)
+        var table = new DataTable<>("Hosts", hosts)
                 .paged(request.self(), "hosts", SUMMARY_ROWS)
                 .keyedBy(HostSummary::id)
-                .column("Host", host -> link("host", host.id()))
                 .column(
-                        "Listeners",
-                        host -> Cell.of(ProblemCollector.listed(host.config().listeners())))
-                .number("Routes", host -> Cell.of(host.routes().size()))
-                .number("Responses", host -> Cell.of(host.responses()))
-                .number("5xx", host -> Cell.of(Formats.percent(host.serverErrors(), host.responses())));
+                        "Host",
+                        host -> link("host", host.id())
+                                .withNote(ProblemCollector.listed(host.config().listeners())))
+                .number("Routes", TrafficTables::routeCount);
+        return RateCells.responses(table, HostSummary::traffic);
+    }
+
+    /** One failing route may be a small share of its host's traffic. */
+    private static Cell routeCount(HostSummary host) {
+        long affected = host.routes().stream()
+                .takeWhile(route -> route.level() != StatusLevel.GOOD)
+                .count();
+        return affected == 0
+                ? Cell.of(host.routes().size())
+                : Cell.badge(
+                        host.level(),
+                        Formats.count(affected) + " of "
+                                + Formats.count(host.routes().size()));
+    }
+
+    /** Returns the traffic of a route on each node; no rows if there is only one node. */
+    DataTable<DataRow> responsesByNode(@Nullable RowGroup nodes, TrafficKey key) {
+        List<DataRow> rows = nodes == null || nodes.rows().size() == 1 ? List.of() : nodes.rows();
+        return RateCells.responses(
+                new DataTable<>("On each node", rows)
+                        .paged(request.self(), "nodes")
+                        .column("Node", request::nodeOf),
+                row -> fleet.traffic().on(row.text("node"), key));
     }
 
     DataTable<RouteSummary> routes(String title, List<RouteSummary> routes) {
@@ -51,18 +77,19 @@ record TrafficTables(PageRequest request, FleetSnapshot fleet) {
         var table = new DataTable<>(title, routes)
                 .paged(request.self(), "routes")
                 .keyedBy(route -> route.host() + " " + route.config().name())
-                .column("Route", route -> Cell.of(route.config().name()).withNote(route.conditions()));
-        return (isOneHost ? table : table.column("Host", route -> link("host", route.host())))
-                .column("Action", this::action)
-                .number("Responses", route -> Cell.of(route.responses()))
-                .number("5xx", route -> Cell.of(Formats.percent(route.serverErrors(), route.responses())))
-                .number(
-                        "p99, worst node",
-                        route -> latency(
-                                route.nodes() == null ? 0 : route.nodes().max("latency_p99_millis")));
+                .column(
+                        "Route",
+                        route -> Cell.of(route.config().name())
+                                .linkedTo(Href.toRoute(
+                                        route.host(), route.config().name()))
+                                .withNote(route.conditions()));
+        if (!isOneHost) {
+            table.column("Host", route -> link("host", route.host()));
+        }
+        return RateCells.responses(table.column("Action", this::action), RouteSummary::traffic);
     }
 
-    private Cell action(RouteSummary route) {
+    Cell action(RouteSummary route) {
         Cell action = Cell.of(route.nodes() == null ? "" : route.nodes().text("action"));
         List<String> pools = route.config().pools();
         if (pools.size() == 1) {
@@ -78,22 +105,25 @@ record TrafficTables(PageRequest request, FleetSnapshot fleet) {
     }
 
     DataTable<PoolSummary> pools(List<PoolSummary> pools) {
-        return new DataTable<>("Pools", pools)
+        var table = new DataTable<>("Pools", pools)
                 .paged(request.self(), "pools", SUMMARY_ROWS)
                 .keyedBy(PoolSummary::name)
-                .column("Pool", pool -> link("pool", pool.name()))
-                .column("Available endpoints", TrafficTables::availability)
-                .column("Policy", pool -> Cell.of(pool.nodes().text("policy")))
-                .number("Attempts", pool -> Cell.of(pool.requests()))
-                .number("Failed", pool -> Cell.of(pool.failures()));
+                .column(
+                        "Pool",
+                        pool -> link("pool", pool.name()).withNote(pool.nodes().text("policy")))
+                .column("Available endpoints", TrafficTables::availability);
+        return RateCells.attempts(table, PoolSummary::traffic);
     }
 
     static Cell availability(PoolSummary pool) {
-        return Cell.badge(pool.level(), fraction(pool))
-                .withNote(
-                        pool.nodes().sum("panic_workers") > 0
-                                ? "Panic mode: unavailable endpoints get traffic too"
-                                : "");
+        Cell badge = Cell.badge(pool.level(), fraction(pool));
+        if (pool.nodes().sum("panic_workers") > 0) {
+            return badge.withNote("Panic mode: unavailable endpoints get traffic too");
+        }
+        long slow = pool.level() == StatusLevel.GOOD
+                ? 0
+                : pool.endpoints().stream().filter(EndpointSummary::isSlow).count();
+        return badge.withNote(slow == 0 ? "" : Formats.count(slow, "slow endpoint"));
     }
 
     private static String fraction(PoolSummary pool) {
@@ -107,15 +137,17 @@ record TrafficTables(PageRequest request, FleetSnapshot fleet) {
                 .paged(request.self(), "endpoints")
                 .keyedBy(EndpointSummary::searchText)
                 .ifEmpty("No endpoint matches.")
-                .column("Endpoint", each -> Cell.code(each.id()).linkedTo(Href.toEndpoint(each.pool(), each.id())));
-        return (isOnePool ? table : table.column("Pool", each -> link("pool", each.pool())))
-                .column("Health", TrafficTables::health)
-                .number("Weight", each -> Cell.of(each.nodes().first().count("weight")))
-                .number("In flight", each -> Cell.of(each.nodes().sum("in_flight")))
-                .number("Attempts", each -> Cell.of(each.attempts()))
-                .number("Failed", each -> Cell.of(each.failures()))
-                .number("Latency", each -> latency(each.nodes().max("latency_millis")))
-                .buttons(this::drainButton);
+                .column(
+                        "Endpoint",
+                        each -> Cell.code(each.id())
+                                .linkedTo(Href.toEndpoint(each.pool(), each.id()))
+                                .withNote("weight " + each.nodes().first().count("weight")));
+        if (!isOnePool) {
+            table.column("Pool", each -> link("pool", each.pool()));
+        }
+        table.column("Health", TrafficTables::health)
+                .number("In flight", each -> Cell.of(each.nodes().sum("in_flight")));
+        return RateCells.attempts(table, EndpointSummary::traffic).buttons(this::drainButton);
     }
 
     static Cell health(EndpointSummary endpoint) {

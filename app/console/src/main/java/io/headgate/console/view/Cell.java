@@ -35,6 +35,11 @@ public record Cell(
         return of(Formats.count(count));
     }
 
+    /** Returns a value that needs no attention, such as a zero. */
+    public static Cell muted(String text) {
+        return styled(text, "muted");
+    }
+
     /** Returns an address, a path or another value that is read character by character. */
     public static Cell code(String text) {
         return text.isEmpty() ? UNKNOWN : verbatim(text);

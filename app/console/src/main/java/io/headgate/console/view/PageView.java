@@ -1,8 +1,10 @@
 package io.headgate.console.view;
 
+import io.headgate.console.data.MissingNode;
 import io.headgate.console.data.Reading;
 import io.headgate.console.data.StatusLevel;
 import io.headgate.report.PageTemplate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -18,8 +20,16 @@ public final class PageView {
      * @param section the entry of the navigation to which the page belongs
      * @param user the signed-in user and the role; empty without a session
      * @param readings those that the page has used
+     * @param missingNodes the nodes whose current data those readings lack
      */
-    public record Frame(String section, String node, String user, boolean hasSql, List<Reading<?>> readings) {}
+    public record Frame(
+            String section,
+            String node,
+            String user,
+            boolean hasSql,
+            List<Reading<?>> readings,
+            List<MissingNode> missingNodes,
+            Instant now) {}
 
     /** The model of console-page.html. */
     record Model(
@@ -90,11 +100,41 @@ public final class PageView {
                 isLive,
                 isLive ? age : "",
                 buttons,
-                frame.readings.stream()
-                        .flatMap(PageView::warning)
+                Stream.concat(frame.readings.stream().flatMap(PageView::warning), missing(frame))
                         .map(Banner::html)
                         .toList(),
                 blocks.stream().map(PageBlock::html).toList()));
+    }
+
+    /** Returns the banner that names the nodes that the page's values lack. */
+    private static Stream<Banner> missing(Frame frame) {
+        List<String> sentences = frame.missingNodes.stream()
+                .map(node -> describe(node, frame.now))
+                .toList();
+        return switch (sentences.size()) {
+            case 0 -> Stream.empty();
+            case 1 -> Stream.of(new Banner(StatusLevel.WARNING, sentences.getFirst()));
+            default ->
+                Stream.of(new Banner(
+                        StatusLevel.WARNING,
+                        "This page lacks current data of " + sentences.size() + " nodes.",
+                        sentences));
+        };
+    }
+
+    private static String describe(MissingNode node, Instant now) {
+        Instant seen = node.lastSeen();
+        return "Node " + node.name()
+                + switch (node.cause()) {
+                    case LOST -> " is lost, so the values on this page omit it.";
+                    case OUTDATED -> " runs an earlier release, so rates, latencies and traffic charts omit it.";
+                    case SILENT ->
+                        " does not respond, so "
+                                + (seen == null
+                                        ? "the values on this page omit it"
+                                        : "this page includes its values from " + Formats.relative(seen, now))
+                                + ": " + node.why();
+                };
     }
 
     /** Returns the banner of a reading that is missing or not current. */

@@ -1,10 +1,14 @@
 package io.headgate.console.view;
 
+import io.headgate.configuration.yaml.ProblemCollector;
+import io.headgate.console.data.ChangeMark;
 import io.headgate.console.data.Href;
 import io.headgate.console.data.TimeRange;
+import io.headgate.report.Chart;
 import io.headgate.report.Chart.Axis;
 import io.headgate.report.PageTemplate;
 import io.headgate.report.ResponsiveChart;
+import io.headgate.report.ResponsiveChart.Shape;
 import io.headgate.report.RoundScale;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -13,6 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.DoubleStream;
@@ -22,7 +28,14 @@ public final class TimeCharts<T> implements PageBlock {
     private static final PageTemplate TEMPLATE = PageTemplate.load("console-charts.html");
     private static final DateTimeFormatter CLOCK =
             DateTimeFormatter.ofPattern("HH:mm", Locale.ROOT).withZone(ZoneOffset.UTC);
+    private static final DateTimeFormatter SECONDS =
+            DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final int HEIGHT_PIXELS = 130;
+
+    /** More marks would hide the lines. */
+    private static final int MAX_MARKS = 40;
+
+    private static final int LISTED_MARKS = 5;
 
     /** One line of a chart. A value of NaN is a gap. */
     public record Line<T>(String name, String color, ToDoubleFunction<T> value) {}
@@ -33,12 +46,34 @@ public final class TimeCharts<T> implements PageBlock {
 
     record Legend(String name, String color, String peak) {}
 
+    record Mark(
+            String key,
+            String time,
+            String shape,
+            String color,
+            String title,
+            Href link,
+            String detail,
+            String author) {}
+
+    /** A period in which the same nodes are missing. */
+    private record Gap(long fromMillis, long toMillis, List<String> nodes) {
+        String text() {
+            return "No data of " + ProblemCollector.listed(nodes) + " from "
+                    + SECONDS.format(Instant.ofEpochMilli(fromMillis)) + " to "
+                    + SECONDS.format(Instant.ofEpochMilli(toMillis));
+        }
+    }
+
     private final Href current;
     private final TimeRange range;
     private final List<T> points;
     private final ToLongFunction<T> millis;
     private final Axis time;
     private final List<Panel> panels = new ArrayList<>();
+    private final List<Gap> gaps = new ArrayList<>();
+    private Predicate<T> isPartial = _ -> false;
+    private List<ChangeMark> marks = List.of();
 
     /** @param current the page, whose parameter {@code range} selects the period up to {@code end} */
     public TimeCharts(Href current, Instant end, List<T> points, ToLongFunction<T> millis) {
@@ -50,6 +85,35 @@ public final class TimeCharts<T> implements PageBlock {
                 (double) end.minus(range.length()).toEpochMilli(),
                 (double) end.toEpochMilli(),
                 /* isLogarithmic= */ false);
+    }
+
+    /** Marks the changes of this period on the charts that are added afterwards, and lists them. Newest first. */
+    public TimeCharts<T> marking(List<ChangeMark> changes) {
+        marks = changes.stream()
+                .filter(mark -> mark.time().toEpochMilli() >= (long) time.min())
+                .toList();
+        return this;
+    }
+
+    /**
+     * Shades the points that lack nodes on the charts that are added afterwards. Their lines are dotted and not joined
+     * to the others, so that a missing node does not look like a drop.
+     */
+    public TimeCharts<T> lacking(Function<T, List<String>> nodes) {
+        isPartial = point -> !nodes.apply(point).isEmpty();
+        long from = (long) time.min();
+        for (T point : points) {
+            List<String> missing = nodes.apply(point);
+            long to = millis.applyAsLong(point);
+            if (!missing.isEmpty()) {
+                boolean continues = !gaps.isEmpty()
+                        && gaps.getLast().toMillis == from
+                        && gaps.getLast().nodes.equals(missing);
+                gaps.add(new Gap(continues ? gaps.removeLast().fromMillis : from, to, missing));
+            }
+            from = to;
+        }
+        return this;
     }
 
     public TimeCharts<T> add(String title, String unit, List<Line<T>> lines) {
@@ -72,14 +136,71 @@ public final class TimeCharts<T> implements PageBlock {
         for (long at = Math.ceilDiv((long) time.min(), tick) * tick; at <= (long) time.max(); at += tick) {
             chart.xTick((double) at, CLOCK.format(Instant.ofEpochMilli(at)));
         }
+        gaps.forEach(gap -> chart.band((double) gap.fromMillis, (double) gap.toMillis, gap.text()));
+        marks.stream()
+                .limit(MAX_MARKS)
+                .forEach(mark -> chart.event(
+                        Math.min(time.max(), (double) mark.time().toEpochMilli()),
+                        shape(mark),
+                        color(mark),
+                        tooltip(mark)));
+        ToDoubleFunction<T> x = point -> (double) millis.applyAsLong(point);
         List<Legend> legend = new ArrayList<>();
         for (Line<T> line : lines) {
-            chart.line(points, point -> (double) millis.applyAsLong(point), line.value, line.color);
+            chart.line(
+                    points,
+                    x,
+                    point -> isPartial.test(point) ? Double.NaN : line.value.applyAsDouble(point),
+                    line.color);
+            if (!gaps.isEmpty()) {
+                chart.dashedLine(
+                        points,
+                        x,
+                        point -> isPartial.test(point) ? line.value.applyAsDouble(point) : Double.NaN,
+                        line.color);
+            }
             legend.add(new Legend(line.name, line.color, Formats.compact(peaks[legend.size()])));
         }
         panels.add(new Panel(
                 title, unit, legend, chart.html(), DoubleStream.of(peaks).anyMatch(Double::isFinite)));
         return this;
+    }
+
+    private static Shape shape(ChangeMark mark) {
+        return switch (mark.kind()) {
+            case CONFIGURATION -> Shape.DIAMOND;
+            case DRAIN -> Shape.INVERTED_TRIANGLE;
+            case ROLLOUT -> Shape.CIRCLE;
+        };
+    }
+
+    private static String color(ChangeMark mark) {
+        return switch (mark.kind()) {
+            case CONFIGURATION -> Chart.SKY_BLUE;
+            case DRAIN -> Chart.ORANGE;
+            case ROLLOUT -> Chart.PURPLE;
+        };
+    }
+
+    private static String tooltip(ChangeMark mark) {
+        return line(SECONDS.format(mark.time()) + " " + mark.title()
+                + (mark.author().isEmpty() ? "" : ", by " + mark.author()));
+    }
+
+    private static Mark listed(ChangeMark mark) {
+        return new Mark(
+                Integer.toHexString(mark.hashCode()),
+                SECONDS.format(mark.time()),
+                shape(mark).path(),
+                color(mark),
+                line(mark.title()),
+                mark.link(),
+                line(mark.detail()),
+                line(mark.author()));
+    }
+
+    private static String line(String text) {
+        return Formats.line(text, Cell.MAX_CHARS);
     }
 
     private double peak(Line<T> line) {
@@ -92,6 +213,29 @@ public final class TimeCharts<T> implements PageBlock {
 
     @Override
     public String html() {
-        return TEMPLATE.render(Map.of("ranges", Tabs.ofRanges(current).html(), "panels", panels));
+        boolean listsAll = current.parameter("changes").equals("all");
+        int listed = Math.min(marks.size(), listsAll ? MAX_MARKS : LISTED_MARKS);
+        List<String> lacking = gaps.stream()
+                .flatMap(gap -> gap.nodes.stream())
+                .distinct()
+                .sorted()
+                .toList();
+        return TEMPLATE.render(Map.of(
+                "ranges",
+                Tabs.ofRanges(current).html(),
+                "panels",
+                panels,
+                "lacking",
+                line(ProblemCollector.listed(lacking)),
+                "hasMarks",
+                listed > 0,
+                "marks",
+                marks.stream().limit(listed).map(TimeCharts::listed).toList(),
+                "earlier",
+                marks.size() > listed ? Formats.count(marks.size() - listed, "earlier change") : "",
+                "listsAll",
+                listsAll,
+                "all",
+                current.with("changes", "all")));
     }
 }

@@ -52,6 +52,7 @@ import io.headgate.telemetry.EventRow;
 import io.headgate.telemetry.MetricDescriptor;
 import io.headgate.telemetry.NodeEvent;
 import io.headgate.telemetry.Relation;
+import io.headgate.telemetry.SampleListener;
 import io.headgate.telemetry.StatusColumn;
 import java.time.Instant;
 import java.util.Arrays;
@@ -296,6 +297,13 @@ public record NodeStatus(
     /** An object that a component reports with {@link StatusRows#put}. */
     private static <R> StatusColumn<NodeStatus> reportedPart(String name, String help, Relation<R> relation) {
         return part(name, help, relation, status -> status.reported.one(relation));
+    }
+
+    /** Reports the metrics of rate limits, concurrency limits and quotas. */
+    public void tellLimits(SampleListener listener) {
+        RateLimitRow.RELATION.tell(reported.all(RateLimitRow.RELATION), listener);
+        ConcurrencyLimitRow.RELATION.tell(reported.all(ConcurrencyLimitRow.RELATION), listener);
+        UsageRow.RELATION.tell(reported.all(UsageRow.RELATION), listener);
     }
 
     private Map<String, Long> reloads() {

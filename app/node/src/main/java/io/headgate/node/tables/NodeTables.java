@@ -29,6 +29,7 @@ import io.headgate.sql.spi.SystemTable;
 import io.headgate.sql.value.SqlLocale;
 import io.headgate.store.Keyspace;
 import io.headgate.store.Store;
+import io.headgate.systables.ConfigChangeLog;
 import io.headgate.systables.ConfigurationTables;
 import io.headgate.systables.FleetTables;
 import io.headgate.systables.MetricHistoryRecorder;
@@ -41,6 +42,8 @@ import io.headgate.systables.StatementCancellation;
 import io.headgate.systables.StoreTables;
 import io.headgate.systables.SystemTableDefinition;
 import io.headgate.systables.TrafficHistory;
+import io.headgate.systables.TrafficHistoryTables;
+import io.headgate.systables.TrafficSample;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.EventRow;
 import io.headgate.telemetry.MetricDescriptor;
@@ -49,8 +52,10 @@ import io.headgate.telemetry.SampleListener;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -73,6 +78,9 @@ import org.jspecify.annotations.Nullable;
 public final class NodeTables implements NodeComponent {
     private static final Duration STORE_TIMEOUT = Duration.ofSeconds(5);
 
+    /** The text of a larger configuration file is not kept to find the objects that a reload changes. */
+    private static final long MAX_COMPARED_BYTES = 2 << 20;
+
     private final Path file;
     private final Supplier<NodeAdmin> admin;
     private final Supplier<List<SystemTableDefinition>> features;
@@ -87,12 +95,14 @@ public final class NodeTables implements NodeComponent {
     private final MetricHistoryRecorder history;
     private final RequestRecorder requests = new RequestRecorder();
     private final TrafficHistory traffic = new TrafficHistory(System.nanoTime());
+    private final ConfigChangeLog changes = new ConfigChangeLog();
 
     /** Written and read by any query. Null before the first. */
     private volatile @Nullable QueriedStatus lastStatus;
 
     /** A status and the query that it was taken for. Neither outlives that query for long. */
-    private record QueriedStatus(WeakReference<SystemTable.Request> query, WeakReference<NodeStatus> status) {}
+    private record QueriedStatus(
+            WeakReference<SystemTable.Request> query, WeakReference<NodeStatus> status, long startNanos) {}
 
     // Guarded by this object's monitor.
     /** Null while this node does not serve peer queries. */
@@ -127,8 +137,22 @@ public final class NodeTables implements NodeComponent {
 
     private void sample(SampleListener listener, long nowMillis) {
         NodeStatus status = admin.get().status();
-        traffic.record(status.stats(), nowMillis, System.nanoTime());
+        traffic.record(trafficSample(status, System.nanoTime()), nowMillis);
         admin.get().tell(status, listener);
+        changes.compareFiles();
+    }
+
+    private static TrafficSample trafficSample(NodeStatus status, long nanos) {
+        var sample = new TrafficSample(status.stats(), nanos);
+        status.tellLimits(sample);
+        return sample;
+    }
+
+    private TrafficSample trafficSample(SystemTable.Request query) {
+        QueriedStatus last = lastStatus;
+        NodeStatus status = last != null && last.query.refersTo(query) ? last.status.get() : null;
+        long nanos = last == null || status == null ? System.nanoTime() : last.startNanos;
+        return trafficSample(status == null ? status(query) : status, nanos);
     }
 
     /** Returns the SQL engine, which is created on first use. It has user tables if the node has a store. */
@@ -148,7 +172,24 @@ public final class NodeTables implements NodeComponent {
 
     @Override
     public Change prepare(Configuration next, ProxySnapshot snapshot) {
+        String text = node == null ? fileText() : null;
+        return () -> {
+            configure(next.sql());
+            changes.applied(next, snapshot.revision(), text, Instant.now());
+        };
+    }
+
+    @Override
+    public Change prepareOverlay(Configuration next, ProxySnapshot snapshot) {
         return () -> configure(next.sql());
+    }
+
+    private @Nullable String fileText() {
+        try {
+            return Files.isRegularFile(file) && Files.size(file) <= MAX_COMPARED_BYTES ? Files.readString(file) : null;
+        } catch (IOException _) {
+            return null;
+        }
     }
 
     private synchronized void configure(@Nullable SqlConfig next) {
@@ -191,6 +232,12 @@ public final class NodeTables implements NodeComponent {
         return new FleetTables(self(), localTables(), peerClient()).tables();
     }
 
+    /** Like {@link #ofAllNodes()}, but other nodes have this long to start responding. */
+    public List<SystemTableDefinition> ofAllNodes(Duration timeout) {
+        PeerQueryClient peers = peerClient();
+        return new FleetTables(self(), localTables(), peers == null ? null : peers.withTimeout(timeout)).tables();
+    }
+
     /** Like {@link #ofAllNodes}, but no other node is queried. */
     public List<SystemTableDefinition> ofThisNode() {
         return new FleetTables(self(), localTables(), /* others= */ null).tables();
@@ -211,8 +258,9 @@ public final class NodeTables implements NodeComponent {
         QueriedStatus last = lastStatus;
         NodeStatus status = last != null && last.query.refersTo(query) ? last.status.get() : null;
         if (status == null) {
+            long startNanos = System.nanoTime();
             status = admin.get().status();
-            lastStatus = new QueriedStatus(new WeakReference<>(query), new WeakReference<>(status));
+            lastStatus = new QueriedStatus(new WeakReference<>(query), new WeakReference<>(status), startNanos);
         }
         return status;
     }
@@ -251,7 +299,8 @@ public final class NodeTables implements NodeComponent {
                     EventRow.RELATION,
                     _ -> events.since(0)));
             known.addAll(requests.tables());
-            known.add(traffic.table());
+            known.addAll(TrafficHistoryTables.of(traffic, this::trafficSample));
+            known.add(changes.table());
             known.addAll(history.tables(NodeAdmin.metrics().stream()
                     .map(MetricDescriptor::labels)
                     .flatMap(List::stream)

@@ -95,8 +95,17 @@ public record ConfigFiles(SortedMap<ConfigObjectId, Member> objects, Path folder
      * @throws ConfigRejectedException if it is no mapping in YAML or JSON
      */
     public static SortedMap<ConfigObjectId, Member> objects(String name, String text) {
+        return objects(name, text, EnvironmentTag.REJECT);
+    }
+
+    /** Like {@link #objects(String, String)}, but references to the environment stay as they are written. */
+    public static SortedMap<ConfigObjectId, Member> objectsAsWritten(String name, String text) {
+        return objects(name, text, EnvironmentTag.KEEP);
+    }
+
+    private static SortedMap<ConfigObjectId, Member> objects(String name, String text, EnvironmentTag environment) {
         var problems = new ProblemCollector();
-        if (YamlReader.read(name, text, problems) instanceof Mapping document && !problems.refused()) {
+        if (YamlReader.read(name, text, environment, problems) instanceof Mapping document && !problems.refused()) {
             return ConfigObjects.split(document);
         }
         throw new ConfigRejectedException(

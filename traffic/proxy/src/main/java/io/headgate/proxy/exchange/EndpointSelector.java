@@ -62,6 +62,10 @@ public final class EndpointSelector {
     // The current attempt; null between attempts.
     private @Nullable EndpointState state;
     private @Nullable ConnectionPool upstream;
+    private long startNanos;
+
+    /** The status of the attempt's response; 0 before its head. */
+    private int status;
 
     public EndpointSelector(ProxyWorker worker) {
         this.worker = worker;
@@ -240,6 +244,8 @@ public final class EndpointSelector {
         setsCookie = cookies != null && !cookies.isNewest(persistedTag, index);
 
         state = begun;
+        startNanos = nowNanos;
+        status = 0;
         tried.add(begun);
         ConnectionPool chosen = from.upstream(index);
         if (binding != null) {
@@ -260,6 +266,7 @@ public final class EndpointSelector {
 
     /** Records the final response head of the current attempt. */
     void responded(ResponseHead response) {
+        status = response.status();
         if (binding != null) {
             binding.responded(response);
         }
@@ -285,6 +292,8 @@ public final class EndpointSelector {
         upstream = null;
         EndpointStats stats = at.stats();
         stats.inFlight--;
+        stats.attemptEnded(
+                status, outcome != EndpointOutcome.CANCELLED, status > 0 ? headLatencyNanos : nowNanos - startNanos);
         if (outcome == EndpointOutcome.FAILURE) {
             stats.failures++;
         }

@@ -1,5 +1,7 @@
 package io.headgate.proxy.stats;
 
+import org.jspecify.annotations.Nullable;
+
 /** The request and connection counters of one endpoint: of one worker, or of all. Not thread-safe. */
 public final class EndpointStats {
     public long connects;
@@ -14,6 +16,30 @@ public final class EndpointStats {
     public int pending;
     /** The reason for the last change of the endpoint's health status; empty before the first. */
     public String healthReason = "";
+    /**
+     * Null until an attempt has ended, so a worker has one only for the endpoints that it has used since its counters
+     * were last moved. That of a total is replaced rather than changed, so copies share it.
+     */
+    private @Nullable AttemptCounts attempts;
+
+    /**
+     * Counts an attempt of an HTTP request on a worker.
+     *
+     * @param status that of the response; 0 if there was none
+     * @param latencyNanos the time until the response head, or else until the attempt ended
+     */
+    public void attemptEnded(int status, boolean hasFailed, long latencyNanos) {
+        if (attempts == null) {
+            attempts = new AttemptCounts();
+        }
+        attempts.add(status, hasFailed, latencyNanos);
+    }
+
+    /** Returns the finished attempts of HTTP requests, or null if there was none. */
+    public @Nullable AttemptCounts attempts() {
+        return attempts;
+    }
+
     /** Returns whether there are no connections, requests or bound clients. */
     public boolean isUnused() {
         return openConnections == 0 && inFlight == 0 && pending == 0 && boundClients == 0;
@@ -26,6 +52,13 @@ public final class EndpointStats {
         total.requests += requests;
         total.failures += failures;
         total.closedWhenDown += closedWhenDown;
+        if (attempts != null) {
+            if (total.attempts != null) {
+                attempts.add(total.attempts);
+            }
+            total.attempts = attempts;
+            attempts = null;
+        }
         connects = 0;
         connectFailures = 0;
         requests = 0;
@@ -40,6 +73,7 @@ public final class EndpointStats {
         copy.requests = requests;
         copy.failures = failures;
         copy.closedWhenDown = closedWhenDown;
+        copy.attempts = attempts;
         copy.healthReason = healthReason;
     }
 

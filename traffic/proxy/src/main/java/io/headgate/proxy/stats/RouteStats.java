@@ -28,14 +28,17 @@ public final class RouteStats implements RouteCounters {
         10_000_000_000L
     };
 
+    static final int BUCKETS = BOUNDS_NANOS.length + 1;
+
     private final long[] byClass = new long[6];
-    private final long[] buckets = new long[BOUNDS_NANOS.length + 1];
+    private final long[] buckets = new long[BUCKETS];
     /** The requests in flight by their age; null unless any were counted. */
     private long @Nullable [] openBuckets;
 
     private long latencySumNanos;
     private long earlierErrors;
     private long throttled;
+    private long rejected;
     private long notFound;
     private long notModified;
     private long retries;
@@ -64,7 +67,7 @@ public final class RouteStats implements RouteCounters {
         buckets[bucket(latencyNanos)]++;
     }
 
-    private static int bucket(long nanos) {
+    static int bucket(long nanos) {
         int bucket = 0;
         while (bucket < BOUNDS_NANOS.length && nanos > BOUNDS_NANOS[bucket]) {
             bucket++;
@@ -87,6 +90,14 @@ public final class RouteStats implements RouteCounters {
     /** Notes that a {@link #finished} request with a 5xx status began before the last swap of the configuration. */
     public void failedEarlier() {
         earlierErrors++;
+    }
+
+    /** Notes that the proxy itself has given a {@link #finished} request this 4xx status. */
+    public void rejectedWith(int status) {
+        // A missing file is no decision about the client.
+        if (status != 404) {
+            rejected++;
+        }
     }
 
     /** Notes that the proxy itself has given a {@link #finished} request the status 429. */
@@ -131,6 +142,7 @@ public final class RouteStats implements RouteCounters {
         total.latencySumNanos += latencySumNanos;
         total.earlierErrors += earlierErrors;
         total.throttled += throttled;
+        total.rejected += rejected;
         total.notFound += notFound;
         total.notModified += notModified;
         total.retries += retries;
@@ -187,6 +199,11 @@ public final class RouteStats implements RouteCounters {
     /** Requests that the proxy itself has rejected with 429. */
     public long throttled() {
         return throttled;
+    }
+
+    /** Responses with a 4xx status other than 404 that neither an endpoint nor a {@code respond} action has given. */
+    public long rejected() {
+        return rejected;
     }
 
     public double latencySumSeconds() {

@@ -1,0 +1,94 @@
+package io.headgate.console.pages;
+
+import static io.headgate.systables.TrafficCount.CLIENT_ERRORS;
+import static io.headgate.systables.TrafficCount.DELAYED;
+import static io.headgate.systables.TrafficCount.REJECTED;
+import static io.headgate.systables.TrafficCount.SERVER_ERRORS;
+import static io.headgate.systables.TrafficCount.UNANSWERED;
+
+import io.headgate.console.data.ChangeMark;
+import io.headgate.console.data.TimeRange;
+import io.headgate.console.data.TrafficRates;
+import io.headgate.console.data.TrafficSeries;
+import io.headgate.console.data.TrafficSeries.Point;
+import io.headgate.console.view.PageBlock;
+import io.headgate.console.view.TimeCharts;
+import io.headgate.console.view.TimeCharts.Line;
+import io.headgate.report.Chart;
+import io.headgate.systables.TrafficKey;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.ToDoubleFunction;
+
+/** The charts of one object's traffic, with the changes of that time and the nodes that they lack. Stateless. */
+final class TrafficCharts {
+    private TrafficCharts() {}
+
+    /** Returns the charts of a host, a route, a pool, an endpoint, a limit or all routes; empty while they load. */
+    static PageBlock of(PageRequest request, TrafficKey key) throws InterruptedException {
+        TrafficSeries series = request.optional(request.data().traffic(key, TimeRange.of(request.parameter("range"))));
+        if (series == null) {
+            return () -> "";
+        }
+        var charts = new TimeCharts<>(request.self(), series.end(), series.points(), Point::millis)
+                .marking(marks(request))
+                .lacking(Point::missing);
+        return switch (key.kind()) {
+            case "limit" -> ofLimit(charts);
+            case "pool", "endpoint" -> ofAttempts(charts);
+            default -> ofResponses(charts);
+        };
+    }
+
+    /** Returns the changes to mark. Their age is not that of the page, so the frame does not show it. */
+    static List<ChangeMark> marks(PageRequest request) throws InterruptedException {
+        return Objects.requireNonNullElse(request.data().marks().value(), List.of());
+    }
+
+    private static PageBlock ofResponses(TimeCharts<Point> charts) {
+        return charts.add("Request rate", "requests/s", List.of(line("Requests", Chart.SKY_BLUE, TrafficRates::rate)))
+                .add(
+                        "Errors",
+                        "% of responses",
+                        List.of(
+                                line("4xx", Chart.ORANGE, rates -> rates.percent(CLIENT_ERRORS)),
+                                line("Rejected", Chart.PURPLE, rates -> rates.percent(REJECTED)),
+                                line("5xx", Chart.VERMILION, rates -> rates.percent(SERVER_ERRORS))))
+                .add("Latency", "ms", latency());
+    }
+
+    private static PageBlock ofAttempts(TimeCharts<Point> charts) {
+        return charts.add("Attempt rate", "attempts/s", List.of(line("Attempts", Chart.SKY_BLUE, TrafficRates::rate)))
+                .add(
+                        "Errors",
+                        "% of attempts",
+                        List.of(
+                                line("4xx", Chart.ORANGE, rates -> rates.percent(CLIENT_ERRORS)),
+                                line("No response", Chart.PURPLE, rates -> rates.percent(UNANSWERED)),
+                                line("5xx", Chart.VERMILION, rates -> rates.percent(SERVER_ERRORS))))
+                .add("Time to first byte", "ms", latency());
+    }
+
+    private static PageBlock ofLimit(TimeCharts<Point> charts) {
+        return charts.add(
+                        "Request rate",
+                        "requests/s",
+                        List.of(
+                                line("Delayed", Chart.ORANGE, rates -> rates.rate(DELAYED)),
+                                line("Rejected", Chart.PURPLE, rates -> rates.rate(REJECTED)),
+                                line("Admitted", Chart.SKY_BLUE, TrafficRates::admittedRate)))
+                .add(
+                        "Rejections",
+                        "% of requests",
+                        List.of(line("Rejected", Chart.PURPLE, TrafficRates::rejectedPercent)));
+    }
+
+    private static List<Line<Point>> latency() {
+        return List.of(
+                line("p50", Chart.GREEN, TrafficRates::p50Millis), line("p99", Chart.ORANGE, TrafficRates::p99Millis));
+    }
+
+    private static Line<Point> line(String name, String color, ToDoubleFunction<TrafficRates> value) {
+        return new Line<>(name, color, point -> value.applyAsDouble(point.rates()));
+    }
+}
