@@ -4,8 +4,11 @@ import io.headgate.auth.spi.AuthDecision;
 import io.headgate.auth.spi.Authenticator;
 import io.headgate.proxy.filter.FilterContext;
 import io.headgate.proxy.message.HeaderEdits;
+import io.headgate.proxy.message.LocalResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * loop.
  */
 final class AuthAttempt {
-    private record Decided(Authenticator by, AuthDecision decision) {}
+    private record Decided(String name, Authenticator by, AuthDecision decision) {}
 
     record Grant(String authenticator, AuthDecision.Allow allow) {}
 
@@ -25,10 +28,13 @@ final class AuthAttempt {
 
     private final List<ClaimDenial> denials = new ArrayList<>(0);
 
+    /** The latest condition on the client itself that has failed. */
+    private String unmetCondition = "the auth rule does not admit the client";
+
     /** Returns null if the authenticator allows the request, and otherwise its decision. */
     @Nullable
     AuthDecision authenticate(String name, Authenticator authenticator, FilterContext request) {
-        AuthDecision decision = decisionOf(authenticator, request);
+        AuthDecision decision = decisionOf(name, authenticator, request);
         if (decision instanceof AuthDecision.Allow allow) {
             grants.add(new Grant(name, allow));
             return null;
@@ -36,7 +42,7 @@ final class AuthAttempt {
         return decision;
     }
 
-    private AuthDecision decisionOf(Authenticator authenticator, FilterContext request) {
+    private AuthDecision decisionOf(String name, Authenticator authenticator, FilterContext request) {
         for (Decided earlier : decisions) {
             if (earlier.by.equals(authenticator)) {
                 return earlier.decision;
@@ -44,7 +50,7 @@ final class AuthAttempt {
         }
         AuthDecision.Allow inherited = request.isRedirected() ? earlierGrant(authenticator, request) : null;
         AuthDecision decision = inherited == null ? authenticator.check(request) : inherited;
-        decisions.add(new Decided(authenticator, decision));
+        decisions.add(new Decided(name, authenticator, decision));
         return decision;
     }
 
@@ -65,7 +71,8 @@ final class AuthAttempt {
 
     /** Replaces the pending decision, and prepares for another evaluation of the rule. */
     void settle(AuthDecision decision) {
-        decisions.add(new Decided(decisions.removeLast().by, decision));
+        Decided pending = decisions.removeLast();
+        decisions.add(new Decided(pending.name, pending.by, decision));
         grants.clear();
         denials.clear();
     }
@@ -83,6 +90,43 @@ final class AuthAttempt {
     AuthDecision deny(Grant grant, String claim) {
         denials.add(new ClaimDenial(grant.authenticator, grant.allow, claim));
         return grant.allow.withoutClaim();
+    }
+
+    /** Records a failed condition on the client's address or certificate, and returns the decision for that. */
+    AuthDecision forbid(String cause) {
+        unmetCondition = cause;
+        return AuthCheck.CLIENT_FORBIDDEN;
+    }
+
+    /** Returns the cause of a rejection for operators: the deciding authenticators, and any that have failed. */
+    String explain(AuthDecision rejection) {
+        ClaimDenial denial = denial(rejection);
+        if (denial != null) {
+            return "authenticator " + denial.authenticator() + ": " + denial.reason();
+        }
+        if (rejection.equals(AuthCheck.CLIENT_FORBIDDEN)) {
+            return unmetCondition;
+        }
+        var causes = new StringJoiner("; ");
+        for (Decided decided : decisions) {
+            AuthDecision decision = decided.decision;
+            if (decision instanceof AuthDecision.Fail
+                    || (!(decision instanceof AuthDecision.Allow)
+                            && AuthCheck.rank(decision) == AuthCheck.rank(rejection))) {
+                causes.add("authenticator " + decided.name + ": " + cause(decided.by, decision));
+            }
+        }
+        return causes.toString();
+    }
+
+    /** Returns the cause of a decision. An authenticator that is unavailable has it as its problem. */
+    private static String cause(Authenticator authenticator, AuthDecision decision) {
+        LocalResponse response = decision.rejection();
+        String cause = response.detail();
+        if (cause == null && decision instanceof AuthDecision.Fail) {
+            cause = Objects.requireNonNullElse(authenticator.problem(), "its provider has not responded");
+        }
+        return cause == null ? response.reason() : cause;
     }
 
     /** Returns the first failed condition on a claim that has led to this decision, or null. */

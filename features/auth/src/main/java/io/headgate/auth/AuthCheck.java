@@ -34,7 +34,9 @@ interface AuthCheck {
             case AuthCondition.AnyOf(var conditions) -> anyOf(each(conditions, authenticators));
             case AuthCondition.AllOf(var conditions) -> allOf(each(conditions, authenticators));
             case AuthCondition.ClientIn(var networks) ->
-                (request, _) -> networks.contains(request.clientAddress()) ? null : CLIENT_FORBIDDEN;
+                (request, attempt) -> networks.contains(request.clientAddress())
+                        ? null
+                        : attempt.forbid("the auth rule does not list the client's network");
             case AuthCondition.HasCertificate(var match) -> hasCertificate(match);
             case AuthCondition.HasClaim(var claim, var values) -> hasClaim(claim, values);
         };
@@ -101,7 +103,7 @@ interface AuthCheck {
      * A known user without permission ranks highest, since other alternatives may have taken the same credentials for
      * wrong ones. Then come wrong credentials, an outage, a redirect to log in, a challenge and a client's address.
      */
-    private static int rank(AuthDecision rejection) {
+    static int rank(AuthDecision rejection) {
         return switch (rejection) {
             case AuthDecision.Deny deny
             when deny.hasCredentials() -> deny.response().status() == 403 ? 5 : 4;
@@ -116,7 +118,9 @@ interface AuthCheck {
                 .map(alternatives -> alternatives.stream()
                         .map(CertificateConditions::forFilter)
                         .reduce(_ -> false, Predicate::or))
-                .<AuthCheck>map(condition -> (request, _) -> condition.test(request) ? null : CLIENT_FORBIDDEN)
+                .<AuthCheck>map(condition -> (request, attempt) -> condition.test(request)
+                        ? null
+                        : attempt.forbid("the client has no certificate that the auth rule accepts"))
                 .toList());
     }
 
@@ -126,7 +130,7 @@ interface AuthCheck {
         return (_, attempt) -> {
             AuthAttempt.Grant grant = attempt.latestGrant();
             if (grant == null) {
-                return CLIENT_FORBIDDEN;
+                return attempt.forbid("the auth rule tests a claim, but no user is authenticated");
             }
             return grant.allow().user().claim(claim).stream().anyMatch(isAccepted) ? null : attempt.deny(grant, claim);
         };

@@ -29,6 +29,10 @@ final class AuthFilter implements HttpFilter {
 
     private static final long MAX_WAITING_BYTES = 128L << 20;
 
+    private static final LocalResponse UNDECIDED = AuthDecision.UNAVAILABLE
+            .response()
+            .withDetail("an authenticator has not decided in time, or too many requests wait for it");
+
     private final List<Authenticator> ofHost;
     private final @Nullable AuthCheck rule;
     private final RequestQueue waiting;
@@ -50,12 +54,13 @@ final class AuthFilter implements HttpFilter {
     @Override
     public FilterResult onRequest(FilterContext request) {
         for (int i = 0; i < ofHost.size(); i++) {
-            AuthDecision intercepted = ofHost.get(i).intercept(request);
+            Authenticator authenticator = ofHost.get(i);
+            AuthDecision intercepted = authenticator.intercept(request);
             if (intercepted instanceof AuthDecision.Pending pending) {
-                return suspend(request, pending, (_, decision) -> respond(decision, HeaderEdits.NONE));
+                return suspend(request, pending, (_, decision) -> respond(authenticator, decision));
             }
             if (intercepted != null) {
-                return respond(intercepted, HeaderEdits.NONE);
+                return respond(authenticator, intercepted);
             }
         }
         return rule == null ? FilterResult.CONTINUE : evaluate(rule, request, new AuthAttempt());
@@ -82,22 +87,18 @@ final class AuthFilter implements HttpFilter {
         if (denial != null) {
             denials.publish(denial.authenticator(), denial.kind(), () -> denial.describe(name));
         }
-        return respond(obstacle, edits);
+        return respond(obstacle.rejection().withDetail(attempt.explain(obstacle)), edits);
     }
 
-    private static FilterResult respond(AuthDecision decision, HeaderEdits edits) {
-        LocalResponse response = response(decision);
+    /** Responds to a request for an authenticator's own path, such as its callback. */
+    private static FilterResult respond(Authenticator authenticator, AuthDecision decision) {
+        LocalResponse response = decision.rejection();
+        String problem = response.status() >= 500 && response.detail() == null ? authenticator.problem() : null;
+        return respond(problem == null ? response : response.withDetail(problem), HeaderEdits.NONE);
+    }
+
+    private static FilterResult respond(LocalResponse response, HeaderEdits edits) {
         return new FilterResult.Respond(response, new Rejection(response, edits));
-    }
-
-    private static LocalResponse response(AuthDecision decision) {
-        return switch (decision) {
-            case AuthDecision.Deny deny -> deny.response();
-            case AuthDecision.Fail fail -> fail.response();
-            case AuthDecision.Respond respond -> respond.response();
-            case AuthDecision.Allow _, AuthDecision.Pending _ ->
-                throw new IllegalStateException("an intercepted request needs a response");
-        };
     }
 
     private FilterResult suspend(
@@ -118,7 +119,7 @@ final class AuthFilter implements HttpFilter {
             });
         });
         long deadline = request.nowNanos() + pending.timeout().toNanos();
-        return new FilterResult.Suspend(waiting, deadline, AuthDecision.UNAVAILABLE.response(), wait);
+        return new FilterResult.Suspend(waiting, deadline, UNDECIDED, wait);
     }
 
     /** Counts a request as failed if it gets a response while its decision is still pending. */

@@ -20,7 +20,7 @@ record ClaimDenial(String authenticator, AuthDecision.Allow grant, String claim)
     String describe(String route) {
         AuthenticatedUser user = grant.user();
         String who = user.name().isEmpty() ? "a user without a name" : "user " + ThrottledEvents.quoted(user.name());
-        return who + " got 403 on route " + route + ": " + reason(user);
+        return who + " got 403 on route " + route + ": " + reason();
     }
 
     /** Returns the subject by which events are throttled. */
@@ -41,7 +41,9 @@ record ClaimDenial(String authenticator, AuthDecision.Allow grant, String claim)
         return user.arrays().contains(claim) ? Cause.EMPTY : Cause.MISSING;
     }
 
-    private String reason(AuthenticatedUser user) {
+    /** Returns why the condition has failed. */
+    String reason() {
+        AuthenticatedUser user = grant.user();
         return switch (cause(user)) {
             case NOT_ACCEPTED -> "the rule accepts no value of the claim " + claim;
             case UNVERIFIED -> "the provider has not verified the user's email";

@@ -4,12 +4,14 @@ import io.headgate.configuration.model.RateLimitConfig;
 import io.headgate.configuration.model.RateLimitConfig.KeyPart;
 import io.headgate.configuration.model.RateLimitConfig.Quota;
 import io.headgate.configuration.model.RateLimitConfig.Scope;
+import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.limit.KeyBans;
 import io.headgate.limit.SecretHash;
 import io.headgate.limit.TokenClaim;
 import io.headgate.limit.TokenReservations;
 import io.headgate.proxy.filter.RequestQueue;
 import io.headgate.ratelimit.share.GlobalLimit;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
@@ -29,6 +31,8 @@ final class CompiledRateLimit {
     private final boolean isPlain;
     private final RateLimitState quotas;
     private final RejectionResponses refusals;
+    private final String banDetail;
+    private final String manualBanDetail;
     /** The keys with a quota of their own, sorted by this node's hash, and the responses for them. */
     private final long[] overridden;
 
@@ -53,13 +57,40 @@ final class CompiledRateLimit {
         isPlain = config.plans() == null
                 && config.quota().isMetered()
                 && config.overrides().values().stream().allMatch(Quota::isMetered);
-        refusals = new RejectionResponses(responses, config.quota());
+        refusals = new RejectionResponses(responses, config.quota(), exceeded(subject(config), config.quota()));
+        banDetail = "rate limit " + config.declaredName() + " has banned the key for exceeding it";
+        manualBanDetail = "an operator has banned the key from rate limit " + config.declaredName();
         SortedMap<Long, Quota> own = RateLimitState.overridden(config, hash);
         overridden = own.keySet().stream().mapToLong(Long::longValue).toArray();
         overrides = own.values().stream()
-                .map(quota -> new RejectionResponses(responses, quota))
+                .map(quota -> new RejectionResponses(
+                        responses, quota, exceeded("the key's override of " + subject(config), quota)))
                 .toArray(RejectionResponses[]::new);
         queue = new RequestQueue("limits." + config.name(), config.maxWaiting(), MOST_WAITING_BYTES);
+    }
+
+    private static String subject(RateLimitConfig config) {
+        String name = config.declaredName();
+        String limit = "rate limit " + name;
+        return name.equals(config.name())
+                ? limit
+                : "plan " + config.name().substring(name.length() + 1) + " of " + limit;
+    }
+
+    private static String exceeded(String subject, Quota quota) {
+        return quota.isMetered()
+                ? subject + " is exceeded: " + quota.requests() + " per "
+                        + DurationBounds.format(Duration.ofSeconds(quota.periodSeconds())) + ", burst " + quota.burst()
+                : subject + " admits no requests";
+    }
+
+    /** Returns the cause of a rejection by a ban, for operators. */
+    String banDetail() {
+        return banDetail;
+    }
+
+    String manualBanDetail() {
+        return manualBanDetail;
     }
 
     RateLimitConfig config() {

@@ -65,10 +65,11 @@ final class ConcurrencyGate {
     }
 
     private static LocalResponse refusal(RunningConcurrencyLimit full, LimitRequest request, long nowNanos) {
-        return RejectionResponses.OVERLOADED.of(
-                RequestHeaderLookup.isGrpc(request.head()),
-                /* isPools= */ true,
-                full.limit().waitNanos(nowNanos));
+        return full.rejections()
+                .of(
+                        RequestHeaderLookup.isGrpc(request.head()),
+                        /* isPools= */ true,
+                        full.limit().waitNanos(nowNanos));
     }
 
     /** Gives the limit that has no room; null if the request has entered all. */

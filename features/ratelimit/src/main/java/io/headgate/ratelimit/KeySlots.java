@@ -21,7 +21,11 @@ final class KeySlots {
             return new Settings(
                     config,
                     new LimitKey(perKey.key(), perKey.missing(), perKey.exempt()),
-                    new RejectionResponses(new LimitResponses(config.name(), perKey.feedback()), Quota.BLOCKED));
+                    new RejectionResponses(
+                            new LimitResponses(config.name(), perKey.feedback()),
+                            Quota.BLOCKED,
+                            "concurrency limit " + config.name() + " is exceeded: " + config.max()
+                                    + " in flight per key"));
         }
     }
 

@@ -20,6 +20,9 @@ final class LimitFilter implements HttpFilter {
     /** The longest delay of a suspended request's timer before the request is rejected. */
     private static final long TIMER_GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    private static final RejectionResponses QUEUE_FULL =
+            RejectionResponses.overloaded("a rate limit already delays its max-waiting requests");
+
     private final ThreadLocal<WorkerLimitContext> desks;
     private final byte[] routeKey;
     private final RequestPrioritizer ranks;
@@ -81,8 +84,7 @@ final class LimitFilter implements HttpFilter {
         return new FilterResult.Suspend(
                 new RequestQueue("suspended." + queue.name(), queue.requests(), queue.bodyBytes()),
                 delay.untilNanos() + TIMER_GRACE_NANOS,
-                RejectionResponses.OVERLOADED.of(
-                        RequestHeaderLookup.isGrpc(request.head()), /* isPools= */ true, waitNanos),
+                QUEUE_FULL.of(RequestHeaderLookup.isGrpc(request.head()), /* isPools= */ true, waitNanos),
                 listener);
     }
 }

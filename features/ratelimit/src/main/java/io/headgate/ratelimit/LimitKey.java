@@ -25,7 +25,8 @@ public final class LimitKey {
     public static final int MAX_KEYS = 8;
 
     /** The result for a request with more than {@link #MAX_KEYS}, or for which a map gives up. */
-    public static final FilterResult.Respond TOO_MANY = new FilterResult.Respond(LocalResponse.error(400, "limited"));
+    public static final FilterResult.Respond TOO_MANY = new FilterResult.Respond(LocalResponse.error(400, "limited")
+            .withDetail("the request has more than " + MAX_KEYS + " keys of a limit, or a map of its key has failed"));
 
     private final List<KeyPart> parts;
     private final LimitKeyExtractor[] extractors;

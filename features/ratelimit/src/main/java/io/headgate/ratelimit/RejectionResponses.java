@@ -24,21 +24,25 @@ final class RejectionResponses {
     /** A day: a client should look again by then, whatever its limit was. */
     private static final long MOST_SECONDS = 86_400;
 
-    /** The responses for limits that represent a pool's capacity rather than a client's quota. */
-    static final RejectionResponses OVERLOADED =
-            new RejectionResponses(new LimitResponses("overloaded", Feedback.NONE), Quota.BLOCKED);
-
     private static final String UNAVAILABLE = "14";
 
     private final LimitResponses responses;
     private final Quota quota;
+    private final String detail;
 
     /** By kind of answer and seconds; null before the first. */
     private final AtomicReferenceArray<@Nullable LocalResponse> kept = new AtomicReferenceArray<>(4 * KEPT);
 
-    RejectionResponses(LimitResponses responses, Quota quota) {
+    /** @param detail the cause of these rejections, for operators */
+    RejectionResponses(LimitResponses responses, Quota quota, String detail) {
+        this.detail = detail;
         this.responses = responses;
         this.quota = quota;
+    }
+
+    /** Returns the responses of a limit that represents a pool's capacity rather than a client's quota. */
+    static RejectionResponses overloaded(String detail) {
+        return new RejectionResponses(new LimitResponses("overloaded", Feedback.NONE), Quota.BLOCKED, detail);
     }
 
     Quota quota() {
@@ -73,11 +77,11 @@ final class RejectionResponses {
 
     private LocalResponse make(boolean isCall, boolean isPools, long seconds) {
         if (!isPools) {
-            return responses.rejection(isCall, "limited", exhausted(seconds));
+            return responses.rejection(isCall, "limited", exhausted(seconds)).withDetail(detail);
         }
         LocalResponse overloaded =
                 isCall ? LimitResponses.grpcError(UNAVAILABLE, "overloaded") : LocalResponse.error(503, "overloaded");
-        return overloaded.with("retry-after", Long.toString(seconds));
+        return overloaded.with("retry-after", Long.toString(seconds)).withDetail(detail);
     }
 
     /** Returns the headers that an external proxy should send to a client that is over its quota. */

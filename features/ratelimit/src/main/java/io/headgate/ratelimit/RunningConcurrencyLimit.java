@@ -28,6 +28,7 @@ final class RunningConcurrencyLimit {
     private volatile RequestQueue queue;
     private final ConcurrencyLimit limit;
     private final @Nullable KeySlots slots;
+    private final RejectionResponses rejections;
 
     private final LongAdder admitted = new LongAdder();
     private final LongAdder delayed = new LongAdder();
@@ -40,6 +41,7 @@ final class RunningConcurrencyLimit {
         queue = queue(config);
         limit = new ConcurrencyLimit(config.min(), config.max(), precedence(config, ranks), nowNanos);
         slots = config.perKey() == null ? null : new KeySlots(this, config);
+        rejections = RejectionResponses.overloaded("concurrency limit " + config.name() + " has no free slot");
     }
 
     /** @param ranks of requests that it is for */
@@ -61,6 +63,10 @@ final class RunningConcurrencyLimit {
     @Nullable
     KeySlots slots() {
         return slots;
+    }
+
+    RejectionResponses rejections() {
+        return rejections;
     }
 
     private static PriorityPolicy precedence(ConcurrencyLimitConfig config, int ranks) {

@@ -9,6 +9,7 @@ import io.headgate.limit.TokenClaims;
 import io.headgate.proxy.filter.ExchangeListener;
 import io.headgate.proxy.filter.FilterResult;
 import io.headgate.proxy.filter.RequestQueue;
+import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.message.RequestHeaderLookup;
 import io.headgate.ratelimit.share.GlobalLimits;
 import java.util.Arrays;
@@ -80,6 +81,9 @@ final class WorkerLimitContext {
     /** How long the client of the last rejected request should wait. */
     private long retryNanos;
 
+    /** Whether the key of the last rejected request was banned already. */
+    private boolean isBanned;
+
     /** Adds the headers of {@code send-fields: always} to the present request's response; null if it gets none. */
     private @Nullable ExchangeListener headers;
 
@@ -136,7 +140,11 @@ final class WorkerLimitContext {
         }
         Entry rejected = take(rank, nowNanos);
         if (rejected != null) {
-            return rejection(rejected.applied(), refusals(rejected.plan(), rejected.key, rejected.variant), retryNanos);
+            return rejection(
+                    rejected.applied(),
+                    refusals(rejected.plan(), rejected.key, rejected.variant),
+                    retryNanos,
+                    isBanned ? rejected.plan().banDetail() : null);
         }
         long waitNanos = claims.waitNanos();
         RequestQueue queue = waitNanos > 0 ? entries[claims.slowest()].plan().queue() : null;
@@ -154,9 +162,11 @@ final class WorkerLimitContext {
         return listener == null ? FilterResult.CONTINUE : new FilterResult.Continue(listener);
     }
 
-    private FilterResult rejection(Applied applied, RejectionResponses responses, long waitNanos) {
-        return new FilterResult.Respond(
-                responses.of(RequestHeaderLookup.isGrpc(request.head()), applied.isPools(), waitNanos));
+    /** @param ban the cause if the key is banned; null if it is over its rate */
+    private FilterResult rejection(
+            Applied applied, RejectionResponses responses, long waitNanos, @Nullable String ban) {
+        LocalResponse response = responses.of(RequestHeaderLookup.isGrpc(request.head()), applied.isPools(), waitNanos);
+        return new FilterResult.Respond(ban == null ? response : response.withDetail(ban));
     }
 
     /** Returns the listener that tells the client what the taken claims have left; null if no limit does that. */
@@ -188,7 +198,8 @@ final class WorkerLimitContext {
         for (int i = 0; i < count; i++) {
             Entry entry = entries[i];
             long banNanos = entry.plan().banNanos(entry.key, nowNanos);
-            if (banNanos > 0) {
+            isBanned = banNanos > 0;
+            if (isBanned) {
                 return reject(entry, entry.plan().bannedNanos(entry.key, banNanos, nowNanos));
             }
         }
@@ -275,7 +286,7 @@ final class WorkerLimitContext {
     private FilterResult rejectBanned(Applied applied, CompiledRateLimit own, long key, long banNanos) {
         RunningRateLimit limit = select(applied, own, key, /* variant= */ 0);
         limit.countBanned(key, () -> manualBans.label(own, request, /* variant= */ 0));
-        return rejection(applied, refusals(limit.plan(), key, /* variant= */ 0), banNanos);
+        return rejection(applied, refusals(limit.plan(), key, /* variant= */ 0), banNanos, own.manualBanDetail());
     }
 
     /** Returns the plan that counts a key, or the limit itself. */
@@ -295,7 +306,7 @@ final class WorkerLimitContext {
                 : applied.limit().banNanos(key, nowNanos);
         if (waitNanos > 0) {
             limit.countRefused(key, () -> manualBans.label(own, request, variant));
-            return rejection(applied, responses, waitNanos);
+            return rejection(applied, responses, waitNanos, responses.quota().isBlocked() ? null : own.banDetail());
         }
         boolean isMetered = responses.quota().isMetered();
         if (isMetered && applied.cost() > 0) {

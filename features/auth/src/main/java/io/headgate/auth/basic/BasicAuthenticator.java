@@ -73,8 +73,12 @@ public final class BasicAuthenticator implements Authenticator {
         this.config = config;
         this.clock = clock;
         this.hashing = hashing;
-        required = new AuthDecision.Deny(challenge(config, AuthDecision.REQUIRED), /* hasCredentials= */ false);
-        invalid = new AuthDecision.Deny(challenge(config, AuthDecision.INVALID), /* hasCredentials= */ true);
+        required = new AuthDecision.Deny(
+                challenge(config, AuthDecision.REQUIRED).withDetail("the request has no Basic credentials"),
+                /* hasCredentials= */ false);
+        invalid = new AuthDecision.Deny(
+                challenge(config, AuthDecision.INVALID).withDetail("the user is unknown or the password is wrong"),
+                /* hasCredentials= */ true);
         config.users()
                 .forEach((name, hash) ->
                         accounts.put(new String(name.getBytes(UTF_8), ISO_8859_1), new Account(name, hash)));

@@ -26,9 +26,10 @@ public final class ForwardAuthenticator implements Authenticator {
     /** Lets the subrequest time out before its decision does, so that the timeout is reported as the service's. */
     private static final Duration TIMEOUT_MARGIN = Duration.ofSeconds(1);
 
-    private static final AuthDecision AMBIGUOUS_PATH =
-            new AuthDecision.Fail(LocalResponse.error(400, "ambiguous-path"));
-    private static final AuthDecision BAD_VARIABLE = new AuthDecision.Fail(LocalResponse.error(400, "bad-variable"));
+    private static final AuthDecision AMBIGUOUS_PATH = new AuthDecision.Fail(
+            LocalResponse.error(400, "ambiguous-path").withDetail("the service could read the path differently"));
+    private static final AuthDecision BAD_VARIABLE = new AuthDecision.Fail(LocalResponse.error(400, "bad-variable")
+            .withDetail("a variable has a value that cannot be sent to the service"));
 
     private final ForwardAuthConfig config;
     private final RequestMethod method;
@@ -81,6 +82,14 @@ public final class ForwardAuthenticator implements Authenticator {
                 + ". Requests that need it are rejected. Check the service and the pool's endpoints.";
     }
 
+    private AuthDecision explained(AuthDecision rejection, String outcome) {
+        LocalResponse response =
+                rejection.rejection().withDetail("the service in pool " + config.pool() + " " + outcome);
+        return rejection instanceof AuthDecision.Deny deny
+                ? new AuthDecision.Deny(response, deny.hasCredentials())
+                : new AuthDecision.Fail(response);
+    }
+
     private void reportSuccess() {
         // An unconditional write would make all event loops contend for one cache line.
         if (problem != null) {
@@ -120,13 +129,16 @@ public final class ForwardAuthenticator implements Authenticator {
             } else {
                 reportSuccess();
             }
-            result.complete(AuthResponseReader.withBody(decision, body));
+            result.complete(
+                    decision instanceof AuthDecision.Allow
+                            ? decision
+                            : explained(AuthResponseReader.withBody(decision, body), "returned " + status));
         }
 
         @Override
         public void onFailure(String reason) {
             reportFailure(reason);
-            result.complete(AuthDecision.UNAVAILABLE);
+            result.complete(explained(AuthDecision.UNAVAILABLE, "failed: " + reason));
         }
     }
 }

@@ -17,6 +17,8 @@ import io.headgate.proxy.message.LocalResponse;
 import java.text.ParseException;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import javax.crypto.spec.SecretKeySpec;
@@ -57,7 +59,12 @@ public final class JwtAuthenticator implements Authenticator {
         responseEdits = config.token().part() == TokenSource.Part.QUERY
                 ? HeaderEdits.NONE.add("cache-control", "private")
                 : HeaderEdits.NONE;
-        noToken = new AuthDecision.Deny(challenge(401, AuthDecision.REQUIRED, ""), /* hasCredentials= */ false);
+        noToken = new AuthDecision.Deny(
+                challenge(401, AuthDecision.REQUIRED, "")
+                        .withDetail("the request has no token in the "
+                                + config.token().part().name().toLowerCase(Locale.ROOT) + " "
+                                + config.token().name()),
+                /* hasCredentials= */ false);
         insufficientScope = new AuthDecision.Deny(
                 challenge(403, AuthDecision.FORBIDDEN, ", error=\"insufficient_scope\""), /* hasCredentials= */ true);
         provider = config.keys() instanceof KeySource.Provider(var jwks, var authorities)
@@ -154,8 +161,9 @@ public final class JwtAuthenticator implements Authenticator {
     private AuthDecision decide(Result result) {
         return switch (result) {
             case Result.Valid valid -> admit(valid);
-            case Result.Invalid(String description) -> deny("invalid_token", description);
-            case Result.UnknownKey _ -> deny("invalid_token", "the token is not signed by a known key");
+            case Result.Invalid(String description, String detail) -> deny("invalid_token", description, detail);
+            case Result.UnknownKey _ ->
+                deny("invalid_token", "the token is not signed by a known key", unknownKeyDetail());
         };
     }
 
@@ -168,9 +176,22 @@ public final class JwtAuthenticator implements Authenticator {
                 user, tokenRemoval.then(JwtClaims.headers(config.headers(), user)), responseEdits, insufficientScope);
     }
 
+    private String unknownKeyDetail() {
+        Object source = config.keys() instanceof KeySource.Provider(var jwks, var _)
+                ? Objects.requireNonNullElse(jwks, config.issuer())
+                : config.keys();
+        String problem = problem();
+        return "the token is not signed by a key of " + source + (problem == null ? "" : "; " + problem);
+    }
+
     private AuthDecision deny(String error, String description) {
+        return deny(error, description, description);
+    }
+
+    private AuthDecision deny(String error, String description, String detail) {
         String parameters = ", error=\"" + error + "\", error_description=\"" + description + "\"";
-        return new AuthDecision.Deny(challenge(401, AuthDecision.INVALID, parameters), /* hasCredentials= */ true);
+        return new AuthDecision.Deny(
+                challenge(401, AuthDecision.INVALID, parameters).withDetail(detail), /* hasCredentials= */ true);
     }
 
     private LocalResponse challenge(int status, String reason, String parameters) {

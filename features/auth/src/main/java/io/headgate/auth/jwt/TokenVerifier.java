@@ -2,6 +2,7 @@ package io.headgate.auth.jwt;
 
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.JWSObject;
+import io.headgate.auth.spi.ThrottledEvents;
 import java.text.ParseException;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,8 +41,17 @@ public final class TokenVerifier {
          */
         record Valid(Map<String, Object> claims, Instant notBefore, Instant expiry) implements Result {}
 
-        /** The token is rejected. The description is for the client, and quotes neither token nor configuration. */
-        record Invalid(String description) implements Result {}
+        /**
+         * The token is rejected.
+         *
+         * @param description for the client; quotes neither token nor configuration
+         * @param detail for operators; may quote the configuration, the algorithm, and claims with a valid signature
+         */
+        record Invalid(String description, String detail) implements Result {
+            public Invalid(String description) {
+                this(description, description);
+            }
+        }
 
         /** None of the keys has signed the token, but a newer key of the issuer may have. */
         record UnknownKey() implements Result {}
@@ -68,7 +78,9 @@ public final class TokenVerifier {
         }
         JWSHeader header = signed.getHeader();
         if (!algorithms.contains(header.getAlgorithm().getName())) {
-            return new Result.Invalid("the algorithm is not accepted");
+            return new Result.Invalid(
+                    "the algorithm is not accepted",
+                    mismatch("algorithm", header.getAlgorithm().getName(), algorithms));
         }
         if (header.getCriticalParams() != null || !header.isBase64URLEncodePayload()) {
             return new Result.Invalid("the token needs an unsupported extension");
@@ -98,13 +110,15 @@ public final class TokenVerifier {
 
     private Result checkClaims(Map<String, Object> claims, VerificationKey signer, Instant now) {
         if (!issuer.hasIssued(claims, signer.issuer())) {
-            return new Result.Invalid("the issuer is not accepted");
+            return new Result.Invalid(
+                    "the issuer is not accepted", mismatch("issuer", claims.get("iss"), List.of(issuer.discovered())));
         }
         if (!issuer.acceptsTenant(claims)) {
             return FOREIGN_TENANT;
         }
         if (!audiences.isEmpty() && !namesAnAudience(claims.get("aud"))) {
-            return new Result.Invalid("the audience is not accepted");
+            return new Result.Invalid(
+                    "the audience is not accepted", mismatch("audience", claims.get("aud"), audiences));
         }
         if (!(claims.get("exp") instanceof Number exp)) {
             return new Result.Invalid("the token has no expiry");
@@ -115,11 +129,16 @@ public final class TokenVerifier {
         Instant notBefore = instant(nbf).minus(clockSkew);
         Instant expiry = instant(exp).plus(clockSkew);
         if (!now.isBefore(expiry)) {
-            return new Result.Invalid("the token has expired");
+            return new Result.Invalid("the token has expired", "the token expired at " + instant(exp));
         }
         return now.isBefore(notBefore)
-                ? new Result.Invalid("the token is not valid yet")
+                ? new Result.Invalid("the token is not valid yet", "the token is not valid before " + instant(nbf))
                 : new Result.Valid(claims, notBefore, expiry);
+    }
+
+    private static String mismatch(String what, @Nullable Object found, List<String> accepted) {
+        String value = found == null ? "missing" : ThrottledEvents.quoted(found.toString());
+        return "the token's " + what + " is " + value + " (expected: " + String.join(", ", accepted) + ")";
     }
 
     private boolean namesAnAudience(@Nullable Object claim) {

@@ -141,14 +141,23 @@ final class BrowserFlow {
     /** Returns the decision for a request without a valid session that cannot follow a redirect. */
     AuthDecision unauthorized(BrowserRequest request) {
         boolean hasCookie = cookies.sessionText(request) != null;
-        LocalResponse response = LocalResponse.error(401, hasCookie ? AuthDecision.INVALID : AuthDecision.REQUIRED);
+        LocalResponse response = LocalResponse.error(401, hasCookie ? AuthDecision.INVALID : AuthDecision.REQUIRED)
+                .withDetail(noSession(request) + ", and the request cannot follow a redirect to the login");
         return new AuthDecision.Deny(withCookies(response, List.of()), hasCookie);
+    }
+
+    private String noSession(BrowserRequest request) {
+        return cookies.sessionText(request) == null
+                ? "there is no session cookie"
+                : "the session has ended or is invalid";
     }
 
     AuthDecision redirectToProvider(BrowserRequest request, ProviderMetadata provider, Instant now) {
         PendingLogin login = PendingLogin.start(request.target(), now);
         URI url = authenticationUrl(config, provider, callbackUrl(request), login);
-        LocalResponse redirect = LocalResponse.empty(302, AuthDecision.REQUIRED).with("location", url.toASCIIString());
+        LocalResponse redirect = LocalResponse.empty(302, AuthDecision.REQUIRED)
+                .with("location", url.toASCIIString())
+                .withDetail(noSession(request) + ", so the browser is sent to the login");
         return new AuthDecision.Deny(
                 withCookies(redirect, List.of(cookies.storeLogin(request, login))), /* hasCredentials= */ false);
     }
@@ -278,7 +287,8 @@ final class BrowserFlow {
 
     private static LocalResponse rejection(int status, String description, List<String> setCookies) {
         String reason = status == 403 ? AuthDecision.FORBIDDEN : AuthDecision.INVALID;
-        return page(status, reason, "Login failed: " + description + ".", setCookies);
+        return page(status, reason, "Login failed: " + description + ".", setCookies)
+                .withDetail("the login has failed: " + description);
     }
 
     private static LocalResponse page(int status, String reason, String text, List<String> setCookies) {

@@ -146,7 +146,8 @@ public final class OidcAuthenticator implements Authenticator {
                 return notAllowed("GET, POST");
             }
             return "cross-site".equals(RequestHeaderLookup.value(head, "sec-fetch-site"))
-                    ? new AuthDecision.Respond(LocalResponse.error(403, AuthDecision.FORBIDDEN))
+                    ? new AuthDecision.Respond(LocalResponse.error(403, AuthDecision.FORBIDDEN)
+                            .withDetail("another site has requested the logout"))
                     : logout(BrowserRequest.of(context));
         }
         if (head.find(HeaderId.COOKIE) >= 0) {

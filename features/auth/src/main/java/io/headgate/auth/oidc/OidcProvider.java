@@ -288,7 +288,7 @@ final class OidcProvider implements AutoCloseable {
         TokenVerifier.Result result = verifier.idToken(idToken);
         if (result.equals(TokenVerifier.FOREIGN_TENANT)) {
             log("tenant", "a user was rejected whose tenant is not in tenants");
-        } else if (result instanceof TokenVerifier.Result.Invalid(var description)) {
+        } else if (result instanceof TokenVerifier.Result.Invalid(var description, var _)) {
             report("an ID token is invalid: " + description);
         }
         return result instanceof TokenVerifier.Result.Valid valid ? valid.claims() : null;

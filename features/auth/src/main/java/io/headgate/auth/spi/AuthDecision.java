@@ -15,7 +15,8 @@ public sealed interface AuthDecision {
     String CALLBACK = "auth-callback";
 
     Fail UNAVAILABLE = new Fail(LocalResponse.error(503, "auth-unavailable"));
-    Fail OVERLOADED = new Fail(LocalResponse.error(503, "auth-overloaded"));
+    Fail OVERLOADED =
+            new Fail(LocalResponse.error(503, "auth-overloaded").withDetail("too many requests wait for its decision"));
 
     /**
      * The client is authenticated.
@@ -53,4 +54,18 @@ public sealed interface AuthDecision {
      * @param decision must not be pending again
      */
     record Pending(CompletionStage<AuthDecision> decision, Duration timeout) implements AuthDecision {}
+
+    /**
+     * Returns the response that the client gets.
+     *
+     * @throws IllegalStateException if the decision allows the request or is pending
+     */
+    default LocalResponse rejection() {
+        return switch (this) {
+            case Deny deny -> deny.response();
+            case Fail fail -> fail.response();
+            case Respond respond -> respond.response();
+            case Allow _, Pending _ -> throw new IllegalStateException("the decision has no response");
+        };
+    }
 }

@@ -6,6 +6,7 @@ import io.headgate.autoscale.activation.PoolLoadMeter.Counts;
 import io.headgate.autoscale.control.PoolLoad;
 import io.headgate.configuration.model.EndpointConfig;
 import io.headgate.configuration.model.ScalingConfig.ScaleToZero;
+import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.http.RequestPath;
 import io.headgate.proxy.filter.ExchangeListener;
 import io.headgate.proxy.filter.FilterResult;
@@ -31,9 +32,11 @@ final class ActivationQueue {
     private static final String ASLEEP = "asleep";
     private static final FilterResult PROBE_RESPONSE = new FilterResult.Respond(LocalResponse.empty(200, ASLEEP));
     private static final FilterResult PAUSED_RESPONSE =
-            new FilterResult.Respond(LocalResponse.error(503, "scaling-paused"));
-    private static final FilterResult ABANDONED_RESPONSE =
-            new FilterResult.Respond(LocalResponse.error(503, ASLEEP).with("retry-after", "1"));
+            new FilterResult.Respond(LocalResponse.error(503, "scaling-paused")
+                    .withDetail("the pool was scaled to zero externally, so autoscaling is paused"));
+    private static final FilterResult ABANDONED_RESPONSE = new FilterResult.Respond(LocalResponse.error(503, ASLEEP)
+            .with("retry-after", "1")
+            .withDetail("the pool has no replica, and this process has been replaced"));
 
     private final String pool;
     private final @Nullable String site;
@@ -68,7 +71,10 @@ final class ActivationQueue {
                     LocalResponse.error(503, ASLEEP)
                             .with(
                                     "retry-after",
-                                    Long.toString(Math.max(1, sleep.maxWait().toSeconds()))),
+                                    Long.toString(Math.max(1, sleep.maxWait().toSeconds())))
+                            .withDetail("pool " + name + " is scaled to zero, and no replica was ready within "
+                                    + DurationBounds.format(sleep.maxWait()) + " or " + sleep.maxWaiting()
+                                    + " requests were waiting"),
                     sleep.probes().stream()
                             .map(path -> path.getBytes(ISO_8859_1))
                             .toList());

@@ -33,6 +33,10 @@ final class PublishRejection extends Exception {
 
     LocalResponse response() {
         LocalResponse response = PublishResponses.error(status, reason, String.valueOf(getMessage()));
+        if (status == UNAUTHORIZED) {
+            // Other messages may quote the payload, which only the role admin may read.
+            response = response.withDetail(String.valueOf(getMessage()));
+        }
         // A 401 must name a scheme, and none is registered for webhooks.
         return status == UNAUTHORIZED ? response.with("www-authenticate", "Webhook-Signature") : response;
     }

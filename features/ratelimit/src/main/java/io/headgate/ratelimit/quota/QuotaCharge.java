@@ -9,6 +9,7 @@ import io.headgate.ratelimit.usage.UsageCounter;
 import io.headgate.ratelimit.usage.UsageKey;
 import io.headgate.ratelimit.usage.UsageLedger;
 import io.headgate.ratelimit.usage.UsagePeriod;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,7 +70,11 @@ record QuotaCharge(
         // Requests in flight may still release their units, so the client need not wait for the next period yet.
         boolean isFinal = ledger.committed(key) > allowed - cost;
         long retrySeconds = isFinal ? secondsLeft(epochMillis) : 1;
-        return compiled.responses().rejection(isCall, REASON, usage(/* pending= */ 0, retrySeconds));
+        return compiled.responses()
+                .rejection(isCall, REASON, usage(/* pending= */ 0, retrySeconds))
+                .withDetail(
+                        "quota " + compiled.config().name() + " is used up: the key has " + allowed + " units until "
+                                + Instant.ofEpochSecond(ledger.period().endSeconds()));
     }
 
     /**

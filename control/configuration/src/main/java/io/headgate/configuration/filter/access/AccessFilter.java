@@ -11,9 +11,11 @@ final class AccessFilter implements HttpFilter {
         DENIED
     }
 
-    private static final FilterResult FORBIDDEN = new FilterResult.Respond(LocalResponse.error(403, "access-denied"));
+    private static final FilterResult DENIED = forbidden("the client's address is in the route's access.deny");
+    private static final FilterResult UNLISTED = forbidden("the client's address is not in the route's access.allow");
     private static final FilterResult TOO_LARGE =
-            new FilterResult.Respond(LocalResponse.error(413, FilterContext.BODY_TOO_LARGE));
+            new FilterResult.Respond(LocalResponse.error(413, FilterContext.BODY_TOO_LARGE)
+                    .withDetail("the body exceeds max-body, and the route's access list denies the client"));
 
     private final AccessPolicy policy;
     private final long maxBodyBytes;
@@ -30,6 +32,14 @@ final class AccessFilter implements HttpFilter {
             return FilterResult.CONTINUE;
         }
         request.count(Counter.DENIED);
-        return request.head().contentLength() > maxBodyBytes ? TOO_LARGE : FORBIDDEN;
+        if (request.head().contentLength() > maxBodyBytes) {
+            return TOO_LARGE;
+        }
+        return policy.denied().contains(request.clientAddress()) ? DENIED : UNLISTED;
+    }
+
+    private static FilterResult forbidden(String detail) {
+        return new FilterResult.Respond(
+                LocalResponse.error(403, "access-denied").withDetail(detail));
     }
 }

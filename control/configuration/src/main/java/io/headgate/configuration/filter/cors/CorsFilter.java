@@ -145,14 +145,14 @@ final class CorsFilter implements HttpFilter {
         List<String> requested = headerList == null ? List.of() : names(headerList);
         List<String> headers = policy.headers().contains(ANY) ? requested : policy.headers();
         if (!allowsOrigin(origin)) {
-            return reject(request, "cors-origin");
+            return reject(request, "cors-origin", "the origin " + origin);
         }
         boolean isStrict = !policy.hasLenientPreflights();
         if (isStrict && !methods.contains(method) && !CorsPolicy.SAFELISTED_METHODS.contains(method)) {
-            return reject(request, "cors-method");
+            return reject(request, "cors-method", "the method " + method);
         }
         if (isStrict && !policy.headers().contains(ANY) && !headers.containsAll(requested)) {
-            return reject(request, "cors-header");
+            return reject(request, "cors-header", "one of the headers " + headerList);
         }
         request.count(Counter.PREFLIGHT_ALLOWED);
         HeaderEdits edits = isStrict ? originHeaders(origin) : responseHeaders(origin);
@@ -163,9 +163,11 @@ final class CorsFilter implements HttpFilter {
         return respond(LocalResponse.empty(204, LocalResponse.RESPOND), edits);
     }
 
-    private static FilterResult reject(FilterContext request, String reason) {
+    private static FilterResult reject(FilterContext request, String reason, String subject) {
         request.count(Counter.PREFLIGHT_REJECTED);
-        return respond(LocalResponse.error(403, reason), NO_CORS_HEADERS);
+        return respond(
+                LocalResponse.error(403, reason).withDetail("the route's cors does not allow " + subject),
+                NO_CORS_HEADERS);
     }
 
     private static FilterResult respond(LocalResponse response, HeaderEdits edits) {

@@ -11,8 +11,7 @@ import io.headgate.proxy.message.LocalResponse;
 
 /** Rejects requests whose body is too large. Immutable. */
 record MaxBodyFilter(long maxBytes) implements HttpFilter {
-    private static final FilterResult TOO_LARGE =
-            new FilterResult.Respond(LocalResponse.error(413, FilterContext.BODY_TOO_LARGE));
+    private static final LocalResponse TOO_LARGE = LocalResponse.error(413, FilterContext.BODY_TOO_LARGE);
 
     enum Counter {
         REJECTED
@@ -23,7 +22,8 @@ record MaxBodyFilter(long maxBytes) implements HttpFilter {
         BodyFraming framing = request.head().framing();
         if (framing == BodyFraming.LENGTH && request.head().contentLength() > maxBytes) {
             request.count(Counter.REJECTED);
-            return TOO_LARGE;
+            return new FilterResult.Respond(TOO_LARGE.withDetail(
+                    "the body has " + request.head().contentLength() + " bytes, and max-body allows " + maxBytes));
         }
         if (framing != BodyFraming.CHUNKED) {
             return FilterResult.CONTINUE;

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps clients from an internal route. It is a filter so that its 404 has the host's headers and error page. */
 public final class InternalRouteGuard implements HttpFilter {
-    private static final FilterResult NOT_FOUND = new FilterResult.Respond(LocalResponse.error(404, "no-route"));
+    private static final FilterResult NOT_FOUND =
+            new FilterResult.Respond(LocalResponse.error(404, "no-route").withDetail("the route is internal"));
 
     private InternalRouteGuard() {}
 
