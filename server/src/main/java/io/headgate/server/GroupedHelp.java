@@ -20,7 +20,7 @@ final class GroupedHelp extends Help {
             Get started:
               run, check               Serve a configuration file; validate one
               import                   Translate an nginx, HAProxy or Caddy configuration
-              status                   Show the status of a running node
+              status, tail             Show a node's status; follow live requests
               demo                     Watch a site fail and recover, on this machine
             Configure a cluster:
               apply, diff, get, wait   Change, compare, print or wait for the configuration

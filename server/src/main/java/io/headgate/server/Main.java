@@ -30,6 +30,7 @@ import io.headgate.cli.node.L4Command;
 import io.headgate.cli.node.RunCommand;
 import io.headgate.cli.node.SecretCommand;
 import io.headgate.cli.node.StatusCommand;
+import io.headgate.cli.node.TailCommand;
 import io.headgate.cli.node.TokenCommand;
 import io.headgate.cli.rollout.RolloutCommand;
 import io.headgate.cli.scale.ScaleCommand;
@@ -84,6 +85,7 @@ public final class Main {
             entry("sql", () -> new CommandLine(new SqlCommand())),
             entry("status", () -> new CommandLine(new StatusCommand())),
             entry("store", StoreCommand::commandLine),
+            entry("tail", () -> new CommandLine(new TailCommand())),
             entry("token", () -> new CommandLine(new TokenCommand())),
             entry("train", () -> new CommandLine(new TrainCommand())),
             entry("undrain", DrainCommand::undrain),

@@ -35,6 +35,7 @@ import io.headgate.node.sql.SqlListener;
 import io.headgate.node.sql.SqlProblems;
 import io.headgate.node.stats.StatsComponent;
 import io.headgate.node.tables.NodeTables;
+import io.headgate.node.tail.TailComponent;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.health.HealthFeed;
 import io.headgate.proxy.l4.UdpSessionHandover;
@@ -83,6 +84,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
     private final SteeringComponent steering;
     private final KernelListeners kernel;
     private final NodeTables tables;
+    private final TailComponent tail;
     private final SqlListener sql;
     private final NodeAdmin admin;
     private final AnycastComponent anycast;
@@ -145,6 +147,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             components.add(new ConfigApi(context));
             components.add(new RolloutApi(context, components));
             components.add(new RoutingApi(proxy));
+            tail = components.add(new TailComponent(context, tables));
             components.add(new AutoscalingComponent(autoscaler, proxy));
             components.add(new AccessLogComponent(proxy, context.tasks()));
             components.add(new FleetComponent(context));
@@ -304,7 +307,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
 
     /** Answers the SQL requests of other nodes, once no previous process has that address. */
     void servePeerQueries() {
-        tables.servePeerQueries(sql::cancel, () -> List.of(steering.reports()));
+        tables.servePeerQueries(sql::cancel, () -> List.of(steering.reports(), tail.captures()));
     }
 
     /**

@@ -88,7 +88,8 @@ public final class AdminApi {
         String outcome = "failed, but may have taken effect; see the log";
         boolean isRefused = false;
         try {
-            Answer answer = route.page().answer(new Request(parameters, accept, caller.name(), caller.role(), body));
+            Answer answer = route.page()
+                    .answer(new Request(parameters, accept, caller.name(), caller.role(), caller.from(), body));
             outcome = "done";
             return answer;
         } catch (Refused refused) {
@@ -124,6 +125,11 @@ public final class AdminApi {
 
     /** Logs a request and its outcome. */
     public void audit(Caller caller, String what, String outcome) {
+        audit(events, caller, what, outcome);
+    }
+
+    /** Logs the start or end of an activity that outlasts its requests. */
+    public static void audit(EventLog events, Caller caller, String what, String outcome) {
         events.publish(
                 NodeEvent.Kind.AUDIT,
                 caller.name() + " from " + caller.from() + ": " + what + ": " + outcome,

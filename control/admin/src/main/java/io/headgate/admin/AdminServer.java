@@ -131,11 +131,17 @@ public final class AdminServer implements AutoCloseable {
      * @param accept the Accept header; null if there is none
      * @param by the name of the presented token; {@code anybody} without tokens
      * @param role the role of that token; {@code read} without tokens
+     * @param from the client's IP address
      * @param body the request body
      */
     @SuppressWarnings("ArrayRecordComponent") // read once
     public record Request(
-            Map<String, String> parameters, @Nullable String accept, String by, AdminRole role, byte[] body) {
+            Map<String, String> parameters,
+            @Nullable String accept,
+            String by,
+            AdminRole role,
+            String from,
+            byte[] body) {
         /** Empty if it is not there. */
         public String parameter(String name) {
             return parameters.getOrDefault(name, "");
@@ -487,7 +493,8 @@ public final class AdminServer implements AutoCloseable {
         if (current.tokens().isEmpty()) {
             throw new Refused(
                     403,
-                    route.path() + " modifies state and requires authentication",
+                    route.path() + (route.method().equals("POST") ? " modifies state" : " returns sensitive data")
+                            + " and requires authentication",
                     List.of("a token listed in admin.tokens"));
         }
         String authorization = exchange.getRequestHeaders().getFirst("Authorization");

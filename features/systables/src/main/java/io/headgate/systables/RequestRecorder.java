@@ -5,6 +5,7 @@ import io.headgate.proxy.accesslog.CompletedExchange;
 import io.headgate.proxy.accesslog.ExchangeObserver;
 import io.headgate.proxy.route.Route;
 import io.headgate.sql.spi.SqlType;
+import io.headgate.telemetry.DisplayText;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Instant;
@@ -137,6 +138,13 @@ public final class RequestRecorder implements ExchangeObserver {
     private SystemTableDefinition recentErrors() {
         List<SystemColumn> columns = new ArrayList<>(requestColumns());
         columns.add(new SystemColumn("reason", SqlType.TEXT, "Reason code, as in refused_requests."));
+        columns.add(new SystemColumn("method", SqlType.TEXT, "Request method."));
+        columns.add(new SystemColumn(
+                "path", SqlType.TEXT, "Start of the path, without the query, and with probable credentials masked."));
+        columns.add(new SystemColumn(
+                "requested_host", SqlType.TEXT, "Host that the client requested, if no route matched."));
+        columns.add(new SystemColumn("user_name", SqlType.TEXT, "Authenticated user."));
+        columns.add(new SystemColumn("detail", SqlType.TEXT, "Cause of the rejection or failure, in words."));
         return SystemTableDefinition.whole(
                 "recent_errors",
                 "The last " + RECENT_ERRORS
@@ -149,8 +157,16 @@ public final class RequestRecorder implements ExchangeObserver {
 
     private static List<@Nullable Object> errorRow(Sample sample) {
         List<@Nullable Object> row = new ArrayList<>(row(sample));
+        CompletedExchange.Request request = sample.exchange.request();
         row.add(reason(sample.exchange));
+        Stream.of(request.method(), request.path(), request.authority(), request.user(), sample.exchange.detail())
+                .forEach(text -> row.add(printable(text)));
         return row;
+    }
+
+    /** Clients choose parts of these texts, and SQL clients print them to terminals. */
+    private static @Nullable String printable(@Nullable String text) {
+        return text == null || text.isEmpty() ? null : DisplayText.text(text);
     }
 
     private static String reason(CompletedExchange exchange) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.headgate.admin.AdminApi;
 import io.headgate.admin.AdminApi.Caller;
 import io.headgate.admin.AdminServer.Refused;
+import io.headgate.base.Json;
 import io.headgate.configuration.model.AdminConfig;
 import io.headgate.console.data.ConsoleData;
 import io.headgate.console.data.ConsoleSources;
@@ -17,6 +18,7 @@ import io.headgate.console.data.Reading;
 import io.headgate.console.data.SearchIndex;
 import io.headgate.console.view.Cell;
 import io.headgate.console.view.Formats;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.Serial;
 import java.io.UncheckedIOException;
@@ -152,6 +154,23 @@ public final class PageRequest {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /**
+     * Runs a GET route of the admin API as the viewer, and parses its response.
+     *
+     * @throws Refused if the route does
+     */
+    <T> T call(String path, Map<String, String> parameters, Class<T> type) {
+        var body = new ByteArrayOutputStream();
+        try {
+            api.call(api.route("GET", path), caller, parameters, new byte[0])
+                    .body()
+                    .writeTo(body);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return Json.read(body.toByteArray(), type);
     }
 
     List<Reading<?>> readings() {

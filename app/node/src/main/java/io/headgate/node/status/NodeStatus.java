@@ -283,6 +283,7 @@ public record NodeStatus(
                             "console",
                             "Use of the web console; null until it is first requested.",
                             ConsoleRow.RELATION),
+                    reportedPart("tail", "Use of the request tail; null until it is first used.", TailRow.RELATION),
                     reportedRows("tasks", "Background tasks that are running, sorted by name.", TaskRow.RELATION))
             .withAll(FilterTypes.OF_ROUTES.stream()
                     .map(type -> FilterRow.<NodeStatus>column(type, status -> status.filters(type)))
