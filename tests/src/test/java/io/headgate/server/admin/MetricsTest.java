@@ -19,6 +19,7 @@ import io.headgate.node.status.AccessLogDestinationRow;
 import io.headgate.node.status.AccessLogRow;
 import io.headgate.node.status.ConsoleRow;
 import io.headgate.node.status.NodeStatus;
+import io.headgate.node.status.TailRow;
 import io.headgate.node.warmup.WarmUpRow;
 import io.headgate.process.JvmRow;
 import io.headgate.ratelimit.share.ShareSyncRow;
@@ -257,6 +258,7 @@ final class MetricsTest {
                 status.put(AccessLogRow.RELATION, new AccessLogRow(0));
                 status.putAll(AccessLogDestinationRow.RELATION, List.of(new AccessLogDestinationRow("-", 1, 0, null)));
                 status.put(ConsoleRow.RELATION, new ConsoleRow(1, 2));
+                status.put(TailRow.RELATION, new TailRow(1, 2));
                 var backup = new BackupRecord(
                         "a", Instant.EPOCH, Duration.ofHours(1), BackupRecord.DestinationKind.DIRECTORY, null);
                 status.put(BackupRow.RELATION, new BackupRow(backup, 0));

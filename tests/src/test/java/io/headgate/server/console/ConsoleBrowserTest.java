@@ -353,6 +353,19 @@ class ConsoleBrowserTest {
                 assertThat(tab.text()).as(link).doesNotContain("Not found", "Request failed", "Cannot read");
                 inspect(tab, link.replaceFirst("\\?.*", ""), problems);
             }
+            tab.click("Traffic");
+            tab.click("Live requests");
+            tab.await("on 3 nodes");
+            fleet.request(fleet.members.get(1), "GET", "/api/fail?token=abc");
+            fleet.request(fleet.members.get(2), "POST", "/login", "x-user", "tail");
+            fleet.request(fleet.members.get(2), "POST", "/login", "x-user", "tail");
+            tab.await("/api/fail?token=REDACTED");
+            tab.click("Pause");
+            tab.await("Paused.");
+            inspect(tab, "tail", problems);
+            tab.click("GET shop.example.com/api/fail?token=REDACTED");
+            tab.await("Timeline");
+            inspect(tab, "request", problems);
             tab.click("Steering");
             tab.await("Shed by a full site");
             tab.click("trial");

@@ -77,9 +77,13 @@ class ConsolePagesTest {
                 .isEqualTo(202);
         runDrill();
         admin.await("errors", "500 from the endpoint");
+        admin.get("tail");
+        fleet.request(node, "GET", "/api/ok", "user-agent", MARKUP);
+        admin.await("tail", "/api/ok");
         admin.await("subscription?name=billing", "evt_");
 
         Map<String, Page> pages = crawl(List.of(
+                "tail",
                 "overview",
                 "traffic",
                 "steering",
@@ -122,6 +126,7 @@ class ConsolePagesTest {
                         "traffic",
                         "explain",
                         "delivery",
+                        "request",
                         "query");
         assertThat(pages.values()).anyMatch(page -> page.text().contains("SQL deadlocks 0"));
         assertThat(fleet.logs()).doesNotContain("console: cannot");
@@ -201,7 +206,7 @@ class ConsolePagesTest {
         Map<String, Page> pages = new TreeMap<>();
         Deque<String> links = new ArrayDeque<>(start);
         for (String link = links.poll(); link != null; link = links.poll()) {
-            if (!pages.containsKey(link) && !link.matches(".*[?&](page|errors)=.*")) {
+            if (!pages.containsKey(link) && !link.matches(".*[?&](page|errors)=.*|tail\\?.*")) {
                 String current = link;
                 Await.until(ConsoleFleet.TIMEOUT, () -> current + " has loaded", () -> {
                     pages.put(current, admin.get(current));

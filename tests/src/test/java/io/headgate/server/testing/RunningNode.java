@@ -12,6 +12,7 @@ import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.compile.PersistenceSecretSource;
 import io.headgate.configuration.compile.SnapshotCompiler;
 import io.headgate.configuration.model.AdminConfig;
+import io.headgate.configuration.model.AdminRole;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.DnsConfig;
 import io.headgate.configuration.model.ListenerConfig;
@@ -41,6 +42,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A node with all its components in this process, on free loopback ports. */
@@ -74,6 +76,7 @@ public final class RunningNode implements AutoCloseable {
     private final SnapshotCompiler compiler =
             new SnapshotCompiler("", PersistenceSecretSource.lasting(new byte[32]), node.filterProviders());
     private long revision;
+    private List<AdminConfig.Token> tokens = List.of();
 
     private static TemporaryDirectory newDataDirectory() {
         try {
@@ -121,7 +124,14 @@ public final class RunningNode implements AutoCloseable {
         Configuration configuration = new Configuration(
                 written.source(),
                 written.objects(),
-                adminBind == null ? null : AdminConfig.onLoopback(written.source(), adminBind),
+                adminBind == null
+                        ? null
+                        : new AdminConfig(
+                                written.source(),
+                                adminBind,
+                                /* certificate= */ null,
+                                tokens,
+                                AdminConfig.Console.DEFAULT),
                 written.sql(),
                 written.accessLog(),
                 written.outboundProxy(),
@@ -163,6 +173,13 @@ public final class RunningNode implements AutoCloseable {
     private static ListenerConfig onAnyPort(ListenerConfig listener) {
         boolean bindsPort = listener.socketFile() == null && !(listener instanceof ListenerConfig.Kernel);
         return bindsPort ? listener.withBind(anyPort(listener.bind())) : listener;
+    }
+
+    /** Gives the admin endpoint, from the next configuration on, a token for each role that is the role's name. */
+    public void requireTokens() {
+        tokens = Stream.of(AdminRole.values())
+                .map(role -> new AdminConfig.Token(role.word() + "-user", role, AdminConfig.Token.hash(role.word())))
+                .toList();
     }
 
     /** Appends a component to the node's list. */

@@ -9,7 +9,7 @@ import io.headgate.base.Attempt;
 import io.headgate.base.Json;
 import io.headgate.configuration.model.AdminRole;
 import io.headgate.node.status.TailRow;
-import io.headgate.proxy.Proxy;
+import io.headgate.proxy.trace.RequestWatcher;
 import io.headgate.systables.PeerDocument;
 import io.headgate.systables.PeerQueryClient;
 import io.headgate.systables.tail.CaptureBatch;
@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,14 +42,17 @@ final class FleetTail {
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
 
     private final String self;
-    private final Proxy proxy;
+    private final Consumer<@Nullable RequestWatcher> proxy;
     private final @Nullable PeerQueryClient peers;
     private final EventLog events;
     private final TailSessions sessions = new TailSessions();
     private final TailCaptures captures;
 
-    /** @param peers null on a standalone node */
-    FleetTail(String self, Proxy proxy, @Nullable PeerQueryClient peers, EventLog events) {
+    /**
+     * @param proxy receives the watcher of the proxy's requests, or null to remove it
+     * @param peers null on a standalone node
+     */
+    FleetTail(String self, Consumer<@Nullable RequestWatcher> proxy, @Nullable PeerQueryClient peers, EventLog events) {
         this.self = self;
         this.proxy = proxy;
         this.peers = peers;
@@ -154,7 +158,7 @@ final class FleetTail {
     /** A poll adds or removes at most one capture, and expiry only removes, so their number shows every change. */
     private void updateWatcher(int capturesBefore) {
         if (captures.size() != capturesBefore) {
-            proxy.watchRequests(captures.watcher());
+            proxy.accept(captures.watcher());
         }
     }
 
@@ -181,7 +185,7 @@ final class FleetTail {
 
     synchronized void close() {
         sessions.closeAll().forEach(session -> audit(session, "ended with the process: " + session.summary()));
-        proxy.watchRequests(null);
+        proxy.accept(null);
     }
 
     private void audit(TailSession session, String outcome) {

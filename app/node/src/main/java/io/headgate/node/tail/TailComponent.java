@@ -33,7 +33,8 @@ public final class TailComponent implements NodeComponent {
     private synchronized FleetTail open() {
         FleetTail opened = tail;
         if (opened == null) {
-            opened = new FleetTail(tables.self(), context.proxy(), tables.peerClient(), context.events());
+            opened =
+                    new FleetTail(tables.self(), context.proxy()::watchRequests, tables.peerClient(), context.events());
             tail = opened;
         }
         return opened;
