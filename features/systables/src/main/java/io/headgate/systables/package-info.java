@@ -13,6 +13,8 @@
  *   <li>{@code FleetTables} combines the per-node tables of all nodes, using {@code PeerQueryClient}.
  *   <li>{@code StoreTables} shows the store's contents at any revision that has not been compacted.
  *   <li>{@code MetricHistoryRecorder} records all metrics every ten seconds.
+ *   <li>{@code TrafficHistory} keeps the traffic of each host, route, pool, endpoint and limit, from the same samples.
+ *   <li>{@code ConfigChangeLog} notes what each new configuration has changed.
  *   <li>{@code RequestRecorder} counts rejected requests by client, and samples the others.
  * </ul>
  *
@@ -20,8 +22,8 @@
  *
  * <ul>
  *   <li>No event loop waits for a query. An event loop that counts requests writes to its own partition.
- *   <li>Everything that grows with time or with untrusted clients is bounded: {@code MetricHistory} and
- *       {@code RejectedClientCounts}.
+ *   <li>Everything that grows with time or with untrusted clients is bounded: {@code MetricHistory},
+ *       {@code TrafficHistory} and {@code RejectedClientCounts}.
  *   <li>Nodes of different releases interoperate: columns are matched by name, and a column that a node lacks is null.
  * </ul>
  *
