@@ -9,6 +9,7 @@ import java.util.OptionalDouble;
  *
  * @param state a word or two for the worst that any node reports
  * @param reason the cause of that state; empty if there is nothing to add
+ * @param isSlow whether it gets traffic and is much slower than the other endpoints of its pool, which is a warning
  * @param searchText its names in lower case
  */
 public record EndpointSummary(
@@ -18,9 +19,8 @@ public record EndpointSummary(
         StatusLevel level,
         String state,
         String reason,
-        TrafficRates traffic,
-        String searchText) {
-    private static final String SLOW = "slow";
+        TrafficRates traffic, boolean isSlow, String searchText) {
+    
 
     /** Summarises the rows of the table {@code endpoints}, given the server errors that it has recently caused. */
     static EndpointSummary of(RowGroup nodes, List<DataRow> recentErrors, CurrentTraffic traffic) {
@@ -29,12 +29,13 @@ public record EndpointSummary(
         Status status = status(nodes, recentErrors);
         TrafficRates rates = traffic.endpoint(pool, id);
         OptionalDouble usual = traffic.fasterPeersMillis(pool, id);
-        if (status.level == StatusLevel.GOOD && usual.isPresent()) {
-            status = new Status(
-                    StatusLevel.WARNING,
-                    SLOW,
-                    "Median " + Math.round(rates.p50Millis()) + " ms; the pool's other endpoints take "
-                            + Math.max(1, Math.round(usual.getAsDouble())) + " ms");
+        boolean isSlow = usual.isPresent() && (status.level == StatusLevel.GOOD || status.level == StatusLevel.WARNING);
+        if (isSlow) {
+            String latency = "Median " + Math.round(rates.p50Millis()) + " ms; the pool's other endpoints take "
+                    + Math.max(1, Math.round(usual.getAsDouble())) + " ms";
+            status = status.level == StatusLevel.GOOD
+                    ? new Status(StatusLevel.WARNING, "slow", latency)
+                    : new Status(StatusLevel.WARNING, "slow and " + status.state, latency + ". " + status.reason);
         }
         return new EndpointSummary(
                 pool,
@@ -43,8 +44,7 @@ public record EndpointSummary(
                 status.level,
                 status.state,
                 status.reason,
-                rates,
-                (pool + " " + id).toLowerCase(Locale.ROOT));
+                rates, isSlow, (pool + " " + id).toLowerCase(Locale.ROOT));
     }
 
     /** Returns the health in one node's row, without its traffic. */
@@ -98,11 +98,6 @@ public record EndpointSummary(
     /** Returns the attempts of all nodes, including those that could not connect. */
     public long attempts() {
         return nodes.sum("requests") + nodes.sum("connect_failures");
-    }
-
-    /** Returns whether it is healthy, but much slower than the other endpoints of its pool. That is a warning. */
-    public boolean isSlow() {
-        return state.equals(SLOW);
     }
 
     public boolean isDrained() {

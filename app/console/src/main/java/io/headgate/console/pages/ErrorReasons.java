@@ -14,7 +14,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 
-/** Summarises the recent errors of a host or a route by status and reason. Stateless. */
+/** Summarises the recent errors of a host or a route by status, reason and cause. Stateless. */
 final class ErrorReasons {
     private static final int MAX_ROWS = 5;
 
@@ -30,7 +30,7 @@ final class ErrorReasons {
                 .filter(row -> row.text("host").equals(host))
                 .filter(row -> route.isEmpty() || row.text("route").equals(route))
                 .toList();
-        List<RowGroup> reasons = RowGroup.of(errors, "status", "reason").stream()
+        List<RowGroup> reasons = RowGroup.of(errors, "status", "reason", "detail").stream()
                 .sorted(Comparator.comparing((RowGroup reason) -> !isCurrent(reason, request.now()))
                         .thenComparingInt(reason -> -reason.rows().size()))
                 .limit(MAX_ROWS)
@@ -38,7 +38,7 @@ final class ErrorReasons {
         Href list = Href.to("errors").with("host", host).with("route", route);
         var table = new DataTable<>("Main reasons of recent errors", reasons)
                 .hint("Counted among the latest errors, which each node keeps.")
-                .keyedBy(reason -> reason.text("status") + reason.text("reason"))
+                .keyedBy(reason -> reason.text("status") + reason.text("reason") + reason.text("detail"))
                 .column("Reason", reason -> reason(reason).linkedTo(list.with("q", reason.text("reason"))))
                 .column("Status", ErrorReasons::status);
         if (route.isEmpty()) {
@@ -62,13 +62,13 @@ final class ErrorReasons {
                 .filter(id -> !id.isEmpty())
                 .distinct()
                 .toList());
-        return Cell.of(reason.startsWith("status-") ? "from the endpoint" : reason)
-                .withNote(endpoints);
+        String note = Stream.of(errors.text("detail"), endpoints.isEmpty() ? "" : "at " + endpoints)
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining("; "));
+        return Cell.of(reason.startsWith("status-") ? "from the endpoint" : reason).withNote(note);
     }
 
     private static Cell status(RowGroup errors) {
-        long status = errors.first().count("status");
-        return Cell.badge(
-                status >= 500 ? StatusLevel.BAD : StatusLevel.WARNING, status == 0 ? "none" : Long.toString(status));
+        return ErrorsPage.status(errors.first().count("status"), errors.text("reason"), "").withNote("");
     }
 }

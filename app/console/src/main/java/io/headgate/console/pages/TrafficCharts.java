@@ -51,10 +51,10 @@ final class TrafficCharts {
                         "Errors",
                         "% of responses",
                         List.of(
-                                line("4xx", Chart.ORANGE, rates -> rates.percent(CLIENT_ERRORS)),
+                                line("4xx", Chart.SKY_BLUE, rates -> rates.percent(CLIENT_ERRORS)),
                                 line("Rejected", Chart.PURPLE, rates -> rates.percent(REJECTED)),
                                 line("5xx", Chart.VERMILION, rates -> rates.percent(SERVER_ERRORS))))
-                .add("Latency", "ms", latency());
+                .addLatency("Latency", latency());
     }
 
     private static PageBlock ofAttempts(TimeCharts<Point> charts) {
@@ -63,10 +63,10 @@ final class TrafficCharts {
                         "Errors",
                         "% of attempts",
                         List.of(
-                                line("4xx", Chart.ORANGE, rates -> rates.percent(CLIENT_ERRORS)),
+                                line("4xx", Chart.SKY_BLUE, rates -> rates.percent(CLIENT_ERRORS)),
                                 line("No response", Chart.PURPLE, rates -> rates.percent(UNANSWERED)),
                                 line("5xx", Chart.VERMILION, rates -> rates.percent(SERVER_ERRORS))))
-                .add("Time to first byte", "ms", latency());
+                .addLatency("Time to first byte", latency());
     }
 
     private static PageBlock ofLimit(TimeCharts<Point> charts) {

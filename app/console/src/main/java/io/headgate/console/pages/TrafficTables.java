@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** The tables of listeners, hosts, routes, pools and endpoints, which several pages show. */
 record TrafficTables(PageRequest request, FleetSnapshot fleet) {
     private static final int MAX_POOL_LINKS = 5;
+    private static final int MAX_NAMED_ENDPOINTS = 2;
 
     /** For the tables that share a page. */
     private static final int SUMMARY_ROWS = 10;
@@ -59,7 +60,7 @@ record TrafficTables(PageRequest request, FleetSnapshot fleet) {
                 : Cell.badge(
                         host.level(),
                         Formats.count(affected) + " of "
-                                + Formats.count(host.routes().size()));
+                                + Formats.count(host.routes().size())).withNote("with errors");
     }
 
     /** Returns the traffic of a route on each node; no rows if there is only one node. */
@@ -120,10 +121,16 @@ record TrafficTables(PageRequest request, FleetSnapshot fleet) {
         if (pool.nodes().sum("panic_workers") > 0) {
             return badge.withNote("Panic mode: unavailable endpoints get traffic too");
         }
-        long slow = pool.level() == StatusLevel.GOOD
-                ? 0
-                : pool.endpoints().stream().filter(EndpointSummary::isSlow).count();
-        return badge.withNote(slow == 0 ? "" : Formats.count(slow, "slow endpoint"));
+        // The endpoints with problems come first.
+        List<String> problems = pool.endpoints().stream()
+                .limit(MAX_NAMED_ENDPOINTS + 1)
+                .filter(endpoint -> endpoint.level().compareTo(StatusLevel.WARNING) <= 0)
+                .map(endpoint -> endpoint.id() + " is " + endpoint.state())
+                .toList();
+        return badge.withNote(
+                problems.size() > MAX_NAMED_ENDPOINTS
+                        ? String.join(", ", problems.subList(0, MAX_NAMED_ENDPOINTS)) + ", and more"
+                        : String.join(", ", problems));
     }
 
     private static String fraction(PoolSummary pool) {

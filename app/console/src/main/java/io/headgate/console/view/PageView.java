@@ -133,7 +133,7 @@ public final class PageView {
                                 + (seen == null
                                         ? "the values on this page omit it"
                                         : "this page includes its values from " + Formats.relative(seen, now))
-                                + ": " + node.why();
+                                + " (" + node.why() + ").";
                 };
     }
 

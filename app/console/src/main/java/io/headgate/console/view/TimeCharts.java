@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.DoubleFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
@@ -36,6 +37,9 @@ public final class TimeCharts<T> implements PageBlock {
     private static final int MAX_MARKS = 40;
 
     private static final int LISTED_MARKS = 5;
+
+    /** Above this, an axis would reach a thousand milliseconds. */
+    private static final double LONG_MILLIS = 800;
 
     /** One line of a chart. A value of NaN is a gap. */
     public record Line<T>(String name, String color, ToDoubleFunction<T> value) {}
@@ -117,28 +121,33 @@ public final class TimeCharts<T> implements PageBlock {
     }
 
     public TimeCharts<T> add(String title, String unit, List<Line<T>> lines) {
-        return add(title, unit, lines, /* lowestTop= */ 0);
+        return add(title, unit, lines, /* lowestTop= */ 0, Formats::compact, Formats::compact);
+    }
+
+    /** Adds a chart of milliseconds, whose axis is in seconds if they are many. */
+    public TimeCharts<T> addLatency(String title, List<Line<T>> lines) {
+        boolean isLong = lines.stream().anyMatch(line -> peak(line) > LONG_MILLIS);
+        return add(title, isLong ? "s" : "ms", lines, /* lowestTop= */ 0, millis -> Formats.compact(isLong ? millis / 1_000 : millis), Formats::millis);
     }
 
     /** Adds a chart of whole numbers, whose axis is long enough to need no fractions of one. */
     public TimeCharts<T> addCounts(String title, String unit, List<Line<T>> lines) {
-        return add(title, unit, lines, /* lowestTop= */ 3);
+        return add(title, unit, lines, /* lowestTop= */ 3, Formats::compact, Formats::compact);
     }
 
-    private TimeCharts<T> add(String title, String unit, List<Line<T>> lines, double lowestTop) {
+    private TimeCharts<T> add(String title, String unit, List<Line<T>> lines, double lowestTop, DoubleFunction<String> tickText, DoubleFunction<String> peakText) {
         double[] peaks = lines.stream().mapToDouble(this::peak).toArray();
         RoundScale scale = RoundScale.covering(
                 DoubleStream.of(peaks).filter(Double::isFinite).reduce(lowestTop, Math::max));
         var chart = new ResponsiveChart(
                 title + " in " + unit + ", last " + range.word(), HEIGHT_PIXELS, time, scale.axis());
-        scale.addTicks(chart, Formats::compact);
+        scale.addTicks(chart, tickText);
         long tick = range.tick().toMillis();
         for (long at = Math.ceilDiv((long) time.min(), tick) * tick; at <= (long) time.max(); at += tick) {
             chart.xTick((double) at, CLOCK.format(Instant.ofEpochMilli(at)));
         }
         gaps.forEach(gap -> chart.band((double) gap.fromMillis, (double) gap.toMillis, gap.text()));
-        marks.stream()
-                .limit(MAX_MARKS)
+        marks.subList(0, Math.min(marks.size(), MAX_MARKS)).reversed()
                 .forEach(mark -> chart.event(
                         Math.min(time.max(), (double) mark.time().toEpochMilli()),
                         shape(mark),
@@ -159,7 +168,7 @@ public final class TimeCharts<T> implements PageBlock {
                         point -> isPartial.test(point) ? line.value.applyAsDouble(point) : Double.NaN,
                         line.color);
             }
-            legend.add(new Legend(line.name, line.color, Formats.compact(peaks[legend.size()])));
+            legend.add(new Legend(line.name, line.color, peakText.apply(peaks[legend.size()])));
         }
         panels.add(new Panel(
                 title, unit, legend, chart.html(), DoubleStream.of(peaks).anyMatch(Double::isFinite)));
