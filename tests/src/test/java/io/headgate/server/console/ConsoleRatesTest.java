@@ -7,6 +7,20 @@ import io.headgate.server.console.ConsoleClient.Page;
 import io.headgate.server.testing.LiveCommand;
 import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
+import io.headgate.testkit.StubBackend;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests current rates and the marks on charts, on a node that runs from a file in this process. */
 @Tag("system-console")
@@ -15,7 +29,8 @@ class ConsoleRatesTest {
     private final int web = FreePorts.next();
     private final int dead = FreePorts.next();
     private final ConsoleClient console = new ConsoleClient(port);
-    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final StubBackend backend = StubBackend.start(_ -> StubBackend.Reply.of(401));
     private final Path file;
 
@@ -24,7 +39,8 @@ class ConsoleRatesTest {
     }
 
     private void write(boolean isDrained, String rate) throws IOException {
-        DurableFiles.replaceTarget(file, """
+        DurableFiles.replaceTarget(
+                file, """
             admin: { bind: "127.0.0.1:%d" }
             listeners: { web: { bind: "127.0.0.1:%d" } }
             announce: 0s
@@ -68,7 +84,13 @@ class ConsoleRatesTest {
     @Test
     void pagesShowCurrentRatesAndMarkTheChangesOfTheFile() throws Exception {
         write(false, "1/h");
-        try (LiveCommand node = LiveCommand.start("run", file.toString(), "--workers", "2", "--data", file.resolveSibling("data").toString())) {
+        try (LiveCommand node = LiveCommand.start(
+                "run",
+                file.toString(),
+                "--workers",
+                "2",
+                "--data",
+                file.resolveSibling("data").toString())) {
             node.await("ready:");
             await("route?host=*&name=login", "Rejected [5-9][0-9.]+% by Headgate");
             write(false, "2/h");
@@ -81,8 +103,8 @@ class ConsoleRatesTest {
             await("pool?name=app", "4xx 100% client errors 5xx 0% server errors No response 0%");
             await("pool?name=gone", "No response 100%");
             await("limit?name=logins", "Rejected [0-9.k]+/s");
-            assertThat(await("traffic", "idle.test").text()).containsSubsequence("Hosts", "* web 3 of 4", "idle.test");
-            assertThat(await("host?name=*", "Revision 3").text())
+            await("traffic", "Hosts .* [*] web 3 of 4 with errors .* idle.test");
+            assertThat(await("host?name=*", "pools/spare .* limits/logins").text())
                     .containsSubsequence(
                             "Main reasons of recent errors",
                             "429",

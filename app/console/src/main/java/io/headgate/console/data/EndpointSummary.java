@@ -19,8 +19,9 @@ public record EndpointSummary(
         StatusLevel level,
         String state,
         String reason,
-        TrafficRates traffic, boolean isSlow, String searchText) {
-    
+        TrafficRates traffic,
+        boolean isSlow,
+        String searchText) {
 
     /** Summarises the rows of the table {@code endpoints}, given the server errors that it has recently caused. */
     static EndpointSummary of(RowGroup nodes, List<DataRow> recentErrors, CurrentTraffic traffic) {
@@ -44,7 +45,9 @@ public record EndpointSummary(
                 status.level,
                 status.state,
                 status.reason,
-                rates, isSlow, (pool + " " + id).toLowerCase(Locale.ROOT));
+                rates,
+                isSlow,
+                (pool + " " + id).toLowerCase(Locale.ROOT));
     }
 
     /** Returns the health in one node's row, without its traffic. */

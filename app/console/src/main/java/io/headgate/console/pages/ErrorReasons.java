@@ -6,13 +6,14 @@ import io.headgate.console.data.FleetSnapshot;
 import io.headgate.console.data.Href;
 import io.headgate.console.data.RecentErrors;
 import io.headgate.console.data.RowGroup;
-import io.headgate.console.data.StatusLevel;
 import io.headgate.console.view.Cell;
 import io.headgate.console.view.DataTable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Summarises the recent errors of a host or a route by status, reason and cause. Stateless. */
 final class ErrorReasons {
@@ -65,10 +66,12 @@ final class ErrorReasons {
         String note = Stream.of(errors.text("detail"), endpoints.isEmpty() ? "" : "at " + endpoints)
                 .filter(part -> !part.isEmpty())
                 .collect(Collectors.joining("; "));
-        return Cell.of(reason.startsWith("status-") ? "from the endpoint" : reason).withNote(note);
+        return Cell.of(reason.startsWith("status-") ? "from the endpoint" : reason)
+                .withNote(note);
     }
 
     private static Cell status(RowGroup errors) {
-        return ErrorsPage.status(errors.first().count("status"), errors.text("reason"), "").withNote("");
+        return ErrorsPage.status(errors.first().count("status"), errors.text("reason"), "")
+                .withNote("");
     }
 }

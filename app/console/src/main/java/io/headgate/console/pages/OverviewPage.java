@@ -198,7 +198,8 @@ final class OverviewPage {
         }
         if (drain == null || (percent == 0 && !drain.isWhole())) {
             boolean isServed = fleet.nodes().stream()
-                    .anyMatch(node -> node.isServing() && !node.isSilent() && node.site().equals(site.name()));
+                    .anyMatch(node ->
+                            node.isServing() && !node.isSilent() && node.site().equals(site.name()));
             // A node that runs from a file does not know the nodes of other sites.
             boolean hasNodes =
                     fleet.nodes().stream().anyMatch(node -> node.site().equals(site.name()));

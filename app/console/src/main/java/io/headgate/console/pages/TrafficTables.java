@@ -58,9 +58,10 @@ record TrafficTables(PageRequest request, FleetSnapshot fleet) {
         return affected == 0
                 ? Cell.of(host.routes().size())
                 : Cell.badge(
-                        host.level(),
-                        Formats.count(affected) + " of "
-                                + Formats.count(host.routes().size())).withNote("with errors");
+                                host.level(),
+                                Formats.count(affected) + " of "
+                                        + Formats.count(host.routes().size()))
+                        .withNote("with errors");
     }
 
     /** Returns the traffic of a route on each node; no rows if there is only one node. */

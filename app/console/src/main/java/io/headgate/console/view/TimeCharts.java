@@ -127,7 +127,13 @@ public final class TimeCharts<T> implements PageBlock {
     /** Adds a chart of milliseconds, whose axis is in seconds if they are many. */
     public TimeCharts<T> addLatency(String title, List<Line<T>> lines) {
         boolean isLong = lines.stream().anyMatch(line -> peak(line) > LONG_MILLIS);
-        return add(title, isLong ? "s" : "ms", lines, /* lowestTop= */ 0, millis -> Formats.compact(isLong ? millis / 1_000 : millis), Formats::millis);
+        return add(
+                title,
+                isLong ? "s" : "ms",
+                lines,
+                /* lowestTop= */ 0,
+                millis -> Formats.compact(isLong ? millis / 1_000 : millis),
+                Formats::millis);
     }
 
     /** Adds a chart of whole numbers, whose axis is long enough to need no fractions of one. */
@@ -135,7 +141,13 @@ public final class TimeCharts<T> implements PageBlock {
         return add(title, unit, lines, /* lowestTop= */ 3, Formats::compact, Formats::compact);
     }
 
-    private TimeCharts<T> add(String title, String unit, List<Line<T>> lines, double lowestTop, DoubleFunction<String> tickText, DoubleFunction<String> peakText) {
+    private TimeCharts<T> add(
+            String title,
+            String unit,
+            List<Line<T>> lines,
+            double lowestTop,
+            DoubleFunction<String> tickText,
+            DoubleFunction<String> peakText) {
         double[] peaks = lines.stream().mapToDouble(this::peak).toArray();
         RoundScale scale = RoundScale.covering(
                 DoubleStream.of(peaks).filter(Double::isFinite).reduce(lowestTop, Math::max));
@@ -147,7 +159,8 @@ public final class TimeCharts<T> implements PageBlock {
             chart.xTick((double) at, CLOCK.format(Instant.ofEpochMilli(at)));
         }
         gaps.forEach(gap -> chart.band((double) gap.fromMillis, (double) gap.toMillis, gap.text()));
-        marks.subList(0, Math.min(marks.size(), MAX_MARKS)).reversed()
+        marks.subList(0, Math.min(marks.size(), MAX_MARKS))
+                .reversed()
                 .forEach(mark -> chart.event(
                         Math.min(time.max(), (double) mark.time().toEpochMilli()),
                         shape(mark),

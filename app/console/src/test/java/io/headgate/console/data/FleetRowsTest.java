@@ -3,6 +3,13 @@ package io.headgate.console.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.console.data.MissingNode.Cause;
+import io.headgate.console.view.PageView;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 class FleetRowsTest {
     private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
@@ -14,7 +21,11 @@ class FleetRowsTest {
                 .map(node -> DataRow.of(Map.of("node", node, "second", second)))
                 .toList();
         return new FleetRows(
-                Map.of(KEPT, rows), isSilent ? Map.of("b", "timeout") : Map.of(), List.of("b"), previous, START.plusSeconds(second));
+                Map.of(KEPT, rows),
+                isSilent ? Map.of("b", "timeout") : Map.of(),
+                List.of("b"),
+                previous,
+                START.plusSeconds(second));
     }
 
     private static List<Long> seconds(FleetRows rows) {
@@ -39,7 +50,8 @@ class FleetRowsTest {
 
     @Test
     void aNodeThatRespondsWithoutRatesRunsAnEarlierRelease() {
-        var rows = new FleetRows(Map.of(KEPT, List.of(DataRow.of(Map.of("node", "a")))), Map.of(), List.of("b"), null, START);
+        var rows = new FleetRows(
+                Map.of(KEPT, List.of(DataRow.of(Map.of("node", "a")))), Map.of(), List.of("b"), null, START);
 
         assertThat(rows.missingNodes()).containsExactly(new MissingNode("b", Cause.OUTDATED, "", null));
         assertThat(rows.silence("b")).isNull();
@@ -55,6 +67,12 @@ class FleetRowsTest {
 
         assertThat(new PageView("Any").html(new PageView.Frame("", "", "", false, List.of(), missing, START), true))
                 .containsSubsequence(
-                        "4 nodes", "Node a does not respond", "from 12 s ago", "Node b does not respond", "omit it", "Node c is lost", "Node d runs an earlier release");
+                        "4 nodes",
+                        "Node a does not respond",
+                        "from 12 s ago",
+                        "Node b does not respond",
+                        "omit it",
+                        "Node c is lost",
+                        "Node d runs an earlier release");
     }
 }

@@ -2,6 +2,9 @@ package io.headgate.proxy.stats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
 class EndpointStatsTest {
     @Test
     void aWorkerKeepsNoAttemptsAfterAMoveAndACopyDoesNotChange() {
