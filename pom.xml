@@ -67,6 +67,7 @@
     <module>features/auth</module>
     <module>features/rollout</module>
     <module>features/steering</module>
+    <module>features/tracing</module>
     <module>features/delivery</module>
     <module>features/kubernetes</module>
     <module>features/importer</module>
@@ -207,6 +208,7 @@
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-auth</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-rollout</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-steering</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-tracing</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-kubernetes</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-certificates</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-importer</artifactId><version>${project.version}</version></dependency>

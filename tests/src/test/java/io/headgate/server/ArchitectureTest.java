@@ -125,7 +125,7 @@ class ArchitectureTest {
             # packages                             | must not use
             etcd                                   | consensus log replica
             fleet ratelimit autoscale certificates | consensus log replica etcd
-            auth rollout steering                  | consensus log replica etcd
+            auth rollout steering tracing          | consensus log replica etcd
             delivery                               | consensus log replica etcd fleet
             kubernetes                             | delivery configuration.delivery configuration.filter.publish
             failover sandbox probe                 | drill configuration fleet
@@ -239,7 +239,7 @@ class ArchitectureTest {
                 .that()
                 .resideInAnyPackage(headgate("configuration writer fleet process admin member component node"
                         + " auth autoscale certificates delivery importer kubernetes ratelimit rollout steering"
-                        + " systables"))
+                        + " systables tracing"))
                 .and()
                 .haveNameNotMatching(".*[.](" + allowed + ")([$].*)?")
                 .should()

@@ -51,6 +51,7 @@ import io.headgate.steering.node.SteeringServices;
 import io.headgate.systables.PeerQueryClient;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
+import io.headgate.tracing.node.TracingComponent;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -117,6 +118,8 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
         try {
             // First, because other components send requests as soon as they commit.
             components.add(context.outboundProxy());
+            // Early, so that it closes after the components that create spans.
+            components.add(new TracingComponent(context, System.getenv()));
             dns = components.add(
                     new DnsNode(context.workers(), context.name(), proxy.health(), events, context.tasks()));
             components.add(new CertificateComponent(context, dns::publishChallenges));

@@ -72,9 +72,14 @@ public interface ApiCredentials {
             }
         }
 
+        /** Reads the password, for a client that builds the header itself. */
+        public String password() throws IOException {
+            return secret(passwordFile);
+        }
+
         @Override
         public Credential current() throws IOException {
-            byte[] pair = (user + ":" + secret(passwordFile)).getBytes(StandardCharsets.UTF_8);
+            byte[] pair = (user + ":" + password()).getBytes(StandardCharsets.UTF_8);
             return new Credential("Basic " + Base64.getEncoder().encodeToString(pair), /* tls= */ null);
         }
     }

@@ -34,8 +34,14 @@ public final class JdkClientTls {
 
     /** Returns a context that trusts these CAs, and presents no client certificate. */
     public static SSLContext trusting(List<X509Certificate> authorities) throws IOException {
+        return trusting(authorities, /* shown= */ null);
+    }
+
+    /** Returns a context that trusts these CAs, and presents {@code shown} unless that is null. */
+    public static SSLContext trusting(List<X509Certificate> authorities, @Nullable CertifiedKey shown)
+            throws IOException {
         try {
-            return build(authorities, /* shown= */ null);
+            return build(authorities, shown);
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot use the trusted CAs: " + ErrorText.of(e), e);
         }

@@ -68,6 +68,8 @@ public record NodeEvent(long id, Instant time, Kind kind, String message, Sequen
         SCALING,
         /** A subscriber fails or recovers, or a problem of event delivery has ended. */
         DELIVERY,
+        /** The export of spans starts or stops failing. */
+        TRACING,
         /** A failover is practised, or that is over. */
         DRILL,
         /** A limit refuses somebody all the time, or has too many keys. */

@@ -115,6 +115,7 @@ final class MetricsTest {
               - { name: next, match: { path: /next }, split: { last: 1, next: 0 }, canary: next }
               - { name: all, pool: api, limits: [all, live, monthly] }
         topics: { orders: {} }
+        tracing: { endpoint: "http://127.0.0.1:6", sample: 0%% }
         data-stores: { orders: { initial-writer: east } }
         subscriptions: { billing: { topic: orders, pool: api } }
         maps: { tier: { key: "${host}", entries: { a: b } } }

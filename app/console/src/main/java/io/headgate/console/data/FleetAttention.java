@@ -34,6 +34,7 @@ final class FleetAttention {
         attention.checkCertificates(now);
         attention.checkControllers();
         attention.checkTasks();
+        attention.items.addAll(TracingAttention.of(fleet));
         return attention.items.stream().sorted(AttentionItem.WORST_FIRST).toList();
     }
 

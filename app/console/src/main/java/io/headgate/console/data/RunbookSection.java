@@ -7,6 +7,7 @@ public enum RunbookSection {
     PANIC("unhealthy-endpoints-still-get-traffic"),
     CERTIFICATE("clients-get-certificate-warnings"),
     AUTHENTICATOR("an-authenticator-has-a-problem"),
+    TRACING("spans-do-not-reach-the-collector"),
     TASK("a-background-task-fails"),
     DELIVERY("events-are-not-delivered-or-publishers-get-507"),
     REJECTED("a-configuration-change-has-no-effect"),

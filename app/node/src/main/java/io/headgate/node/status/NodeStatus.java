@@ -54,6 +54,7 @@ import io.headgate.telemetry.NodeEvent;
 import io.headgate.telemetry.Relation;
 import io.headgate.telemetry.SampleListener;
 import io.headgate.telemetry.StatusColumn;
+import io.headgate.tracing.node.TracingRow;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -276,6 +277,7 @@ public record NodeStatus(
                             "accessLogs",
                             "Files and syslog servers that access logs are written to.",
                             AccessLogDestinationRow.RELATION),
+                    reportedPart("tracing", "Export of spans; null without tracing.", TracingRow.RELATION),
                     reportedPart("dns", "DNS server status; null if the node serves no DNS.", DnsRow.RELATION),
                     reportedRows("measuredMaps", "Measured DNS maps, in configuration order.", MeasuredMapRow.RELATION),
                     reportedPart("sql", "SQL listener status; null if the node has no SQL listener.", SqlRow.RELATION),

@@ -44,8 +44,8 @@ public final class SupervisedTask implements AutoCloseable {
     private final Semaphore wakeUps = new Semaphore(0);
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    /** Guarded by {@code this}. */
-    private boolean isStarted;
+    /** Written with the lock of {@code this}, which only the first {@link #wake} takes. */
+    private volatile boolean isStarted;
 
     /** Whether the timeout for closing has passed. Guarded by {@code this}. */
     private boolean isOverdue;
@@ -62,7 +62,7 @@ public final class SupervisedTask implements AutoCloseable {
      */
     public void wake() {
         wakeUps.release();
-        if (claimStart()) {
+        if (!isStarted && claimStart()) {
             outcomes.opened(this);
             thread.start();
         }

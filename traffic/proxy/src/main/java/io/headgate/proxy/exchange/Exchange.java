@@ -479,6 +479,7 @@ public final class Exchange {
 
     /** Completes the filters of a route that the request leaves. */
     void leaveRoute() {
+        record.targetChanged();
         // An error page must not hide the response of a canary.
         countForCanary(System.nanoTime());
         Objects.requireNonNull(filtered).endRoute(status, headLatencyNanos());

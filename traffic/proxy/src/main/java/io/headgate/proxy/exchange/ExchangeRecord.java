@@ -123,10 +123,17 @@ final class ExchangeRecord {
         }
     }
 
+    /** Notes a rewrite or an internal redirect. */
+    void targetChanged() {
+        if (recorder != null) {
+            recorder.changeTarget();
+        }
+    }
+
     /** Notes that the exchange is aborted or cancelled. */
     void aborted(String reason, long nowNanos) {
         if (recorder != null) {
-            recorder.interrupt(reason, nowNanos);
+            recorder.abort(reason, nowNanos);
         }
     }
 

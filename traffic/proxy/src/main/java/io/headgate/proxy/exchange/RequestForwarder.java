@@ -309,6 +309,13 @@ public final class RequestForwarder extends TimerWheel.Timer
             DownstreamConnection client,
             ByteSink out,
             boolean decodesBody) {
+        Route.Rewrite rewrite = route.rewrite();
+        if (rewrite != null && (rewrite.path() != null || rewrite.prefix() != null || rewrite.query() != null)) {
+            TraceRecorder recorder = exchange.recorder();
+            if (recorder != null) {
+                recorder.changeTarget();
+            }
+        }
         rawRequest = requestChunked
                 && !isDeferred
                 && !decodesBody

@@ -25,7 +25,11 @@ public final class RetryAfter {
             return 0;
         }
         int from = head.valueStart(header);
-        String value = new String(head.bytes(), from, head.valueEnd(header) - from, ISO_8859_1);
+        return nanos(new String(head.bytes(), from, head.valueEnd(header) - from, ISO_8859_1));
+    }
+
+    /** Like {@link #nanos(ResponseHead)}, for the header's value. */
+    public static long nanos(String value) {
         return Math.clamp(seconds(value), 0, MAX_SECONDS) * NANOS_PER_SECOND;
     }
 

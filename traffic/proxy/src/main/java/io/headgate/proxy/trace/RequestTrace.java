@@ -72,6 +72,7 @@ public final class RequestTrace {
     String user;
 
     int status;
+    boolean isAborted;
     long requestIdHigh;
     long requestIdLow;
     long requestBytes;
@@ -261,6 +262,11 @@ public final class RequestTrace {
     /** Returns why Headgate has responded itself or aborted the exchange, as in the access log; otherwise null. */
     public @Nullable String reason() {
         return reason;
+    }
+
+    /** Returns whether the request has ended without a complete response. */
+    public boolean isAborted() {
+        return isAborted;
     }
 
     /** Returns the cause of a rejection or failure in words, or null. */

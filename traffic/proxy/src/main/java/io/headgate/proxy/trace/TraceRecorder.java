@@ -29,6 +29,7 @@ public final class TraceRecorder {
 
     private @Nullable TraceStep wait;
     private @Nullable TraceStep call;
+    private boolean isTargetChanged;
 
     /**
      * Starts recording a request that has just been routed.
@@ -93,6 +94,7 @@ public final class TraceRecorder {
         step.endpoint = endpoint;
         step.method = method == RequestMethod.OTHER ? trace.method() : method.name();
         step.resendCount = resendCount;
+        step.keepsTarget = kind == Kind.ATTEMPT && !isTargetChanged;
         call = step;
     }
 
@@ -155,6 +157,17 @@ public final class TraceRecorder {
         }
         failCall(reason, /* detail= */ null, nowNanos);
         endWait(nowNanos);
+    }
+
+    /** Like {@link #interrupt}, when the client gets no complete response. */
+    public void abort(String reason, long nowNanos) {
+        trace.isAborted = true;
+        interrupt(reason, nowNanos);
+    }
+
+    /** Records that further attempts may have another path or query than the client's request. */
+    public void changeTarget() {
+        isTargetChanged = true;
     }
 
     /** Records that the head of the response goes to the client. */

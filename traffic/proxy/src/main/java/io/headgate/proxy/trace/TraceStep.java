@@ -38,6 +38,7 @@ public final class TraceStep {
 
     String method = "";
     int resendCount;
+    boolean keepsTarget;
     long sentNanos = NEVER;
     long headNanos = NEVER;
     long endNanos = NEVER;
@@ -105,6 +106,11 @@ public final class TraceStep {
 
     public String method() {
         return method;
+    }
+
+    /** Returns whether it is an attempt with the client's path and query, which nothing has rewritten. */
+    public boolean keepsTarget() {
+        return keepsTarget;
     }
 
     /** Returns the number of earlier attempts of the same request. */
