@@ -39,6 +39,7 @@ import io.headgate.cli.store.StoreCommand;
 import io.headgate.demo.DemoCommand;
 import io.headgate.demo.DemoNodeCommand;
 import io.headgate.demo.DemoShopCommand;
+import io.headgate.process.JdkLogFormat;
 import io.headgate.process.ServiceLoaderWarmup;
 import java.util.Map;
 import java.util.TreeMap;
@@ -99,6 +100,7 @@ public final class Main {
     /** Runs one command and ends the process with its exit code. */
     public static void main(String[] arguments) {
         ServiceLoaderWarmup.takeOwnSelectors();
+        JdkLogFormat.install();
         System.exit(commandLine(arguments).execute(arguments));
     }
 

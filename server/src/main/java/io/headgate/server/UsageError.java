@@ -33,9 +33,11 @@ final class UsageError implements IParameterExceptionHandler {
         return command.getCommandSpec().exitCodeOnInvalidInput();
     }
 
-    /** picocli quotes a converter's exception with its class name. */
+    /** Returns picocli's message without Java's names for types and exceptions. */
     private static String message(ParameterException wrong) {
-        String message = String.valueOf(wrong.getMessage());
+        String message = String.valueOf(wrong.getMessage())
+                .replaceFirst("' is not (an int|a long)$", "' is not a whole number, or is too large")
+                .replaceFirst("' is not a double$", "' is not a number");
         Throwable cause = wrong.getCause();
         return cause == null
                 ? message

@@ -18,7 +18,9 @@ import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -106,8 +108,17 @@ public final class AdminClient {
             return switch (Attempt.at(() -> words.apply(Json.read(body, type)))) {
                 case Attempt.Made<String>(var text) -> text;
                 case Attempt.Failed<String>(var why) ->
-                    throw new IOException("the response is not from a Headgate node: " + why);
+                    throw new IOException("the response is not from a Headgate node: "
+                            + (hasNoFieldOf(type) ? "it has other fields" : why));
             };
+        }
+
+        /** Returns whether the body is a JSON object without any field of a record, as another server's response is. */
+        public boolean hasNoFieldOf(Class<?> type) {
+            return type.isRecord()
+                    && Attempt.<Map<?, ?>>at(() -> Json.read(body, Map.class))
+                            instanceof Attempt.Made<Map<?, ?>>(var fields)
+                    && Stream.of(type.getRecordComponents()).noneMatch(field -> fields.containsKey(field.getName()));
         }
     }
 

@@ -88,7 +88,7 @@ final class LibraryLogger extends LegacyAbstractLogger {
     }
 
     /** Formats a log line. The message is sanitized because it may quote input from an untrusted client. */
-    private static String line(Level level, String message, @Nullable String trace) {
+    static String line(Level level, String message, @Nullable String trace) {
         return String.format(
                 "%s %-5s %s%s",
                 Instant.now().truncatedTo(ChronoUnit.MILLIS),
@@ -97,7 +97,7 @@ final class LibraryLogger extends LegacyAbstractLogger {
                 trace == null ? "" : EventFormat.below(trace));
     }
 
-    private static String trace(Throwable thrown) {
+    static String trace(Throwable thrown) {
         var trace = new StringWriter();
         thrown.printStackTrace(new PrintWriter(trace, /* autoFlush= */ true));
         return trace.toString();

@@ -28,7 +28,7 @@ class LibraryLogTest {
         Logger logger = LoggerFactory.getLogger("org.example.Pool");
         LibraryLog.tellTo(events);
         logger.info("has {} connections", 3);
-        logger.warn("{} of {} connections are gone", 2, 3, new IOException("reset by peer"));
+        logger.warn("{} of {} connections are gone", 2, 3, new NullPointerException("pool"));
         assertThat(events.since(0)).singleElement().satisfies(event -> {
             assertThat(event.kind()).isEqualTo(NodeEvent.Kind.PROBLEM);
             assertThat(event.message()).isEqualTo("Pool: 2 of 3 connections are gone");
@@ -37,7 +37,7 @@ class LibraryLogTest {
                     .containsEntry("logger", "org.example.Pool")
                     .extractingByKey(EventFormat.TRACE)
                     .asString()
-                    .startsWith("java.io.IOException: reset by peer");
+                    .startsWith("java.lang.NullPointerException: pool");
         });
     }
 
@@ -56,7 +56,9 @@ class LibraryLogTest {
                 .asString()
                 .matches("[-0-9T:.]+Z ERROR Pool: refused .*")
                 .doesNotContain("\u001b");
-        assertThat(said.toString(StandardCharsets.UTF_8)).contains("\n    java.io.IOException: reset by peer\n");
+        assertThat(said.toString(StandardCharsets.UTF_8))
+                .endsWith(": reset by peer\n")
+                .doesNotContain("Exception");
     }
 
     @Test

@@ -109,9 +109,11 @@ public final class ErrorText {
         return !isOwn(outer) && !isDefect(cause) && !message.startsWith("Cannot run program");
     }
 
+    /** Returns whether Headgate wrote the message. A library's type, such as gRPC's, may compose its own. */
     private static boolean isOwn(Throwable thrown) {
-        if (thrown.getClass().getName().startsWith(OWN_PACKAGE)) {
-            return true;
+        String type = thrown.getClass().getName();
+        if (!type.startsWith("java")) {
+            return type.startsWith(OWN_PACKAGE);
         }
         StackTraceElement[] trace = thrown.getStackTrace();
         return trace.length > 0 && trace[0].getClassName().startsWith(OWN_PACKAGE);

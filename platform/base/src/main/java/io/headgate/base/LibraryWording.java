@@ -29,8 +29,11 @@ final class LibraryWording {
                     "^No (?:subject alternative (?:DNS )?)?names? matching (?:IP address )?(\\S+) found\\.?$",
                     "the certificate is not valid for $1"),
             new Rule("^No subject alternative names present$", "the certificate is not valid for this address"),
-            // The JDK's HTTP client.
-            new Rule("^(?:Invalid status line|parsing HTTP/1.1 status line).*", "the response is not HTTP"),
+            // The JDK's HTTP clients and Netty's HTTP/2 codec.
+            new Rule("^First received frame was not SETTINGS.*", "the peer does not speak HTTP/2"),
+            new Rule(
+                    "^(?:Invalid Http response|Invalid status line|parsing HTTP/1.1 status line).*",
+                    "the response is not HTTP"),
             new Rule(
                     "^(?:EOF reached while reading|HTTP/1.1 header parser received no bytes)$",
                     "the connection was closed"),
@@ -39,6 +42,7 @@ final class LibraryWording {
                     "cannot run $1$2: $3$4"),
             new Rule("^For input string: (\".*\")(?: under radix \\d+)?$", "$1 is not a valid number"),
             // Jackson names its classes and options, and appends a description of its source.
+            new Rule(": expected a valid value \\(JSON String[^)]*\\)|: was expecting \\(JSON String[^)]*\\)", ""),
             new Rule(" at \\[(?:Source: [^\\]]*?; line: (\\d+), column: (\\d+))\\]", " at line $1, column $2"),
             new Rule(" at \\[(?:Source: [^\\]]*|No location information)\\]| \\(through reference chain: .*", ""),
             new Rule("^Cannot (?:deserialize value|construct instance) of (?:type )?`.*", "unexpected JSON value"));

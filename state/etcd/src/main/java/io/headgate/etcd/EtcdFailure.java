@@ -2,6 +2,7 @@ package io.headgate.etcd;
 
 import com.google.protobuf.Message;
 import io.grpc.Status;
+import io.headgate.base.ErrorText;
 import io.headgate.etcd.EtcdProto.CompactionRequest;
 import io.headgate.etcd.EtcdProto.LeaseGrantRequest;
 import io.headgate.etcd.EtcdProto.LeaseRevokeRequest;
@@ -99,12 +100,13 @@ final class EtcdFailure {
             case NO_LEADER, OVERLOADED, LEARNER, FORMAT, DENIED -> true;
             case LEADER_CHANGED, TIMEOUT, STOPPED, DISK -> false;
         };
+        // With a cause, gRPC's own description is only "io exception".
+        String detail =
+                status.getCause() == null ? firstSentence(status.getDescription()) : ErrorText.of(status.getCause());
         return new Unavailable(
                 reason,
                 isRefusedAtTheDoor || !hasLeft,
-                status.getCode() == Status.Code.DEADLINE_EXCEEDED
-                        ? "timed out"
-                        : status.getCode() + ": " + firstSentence(status.getDescription()),
+                status.getCode() == Status.Code.DEADLINE_EXCEEDED ? "timed out" : status.getCode() + ": " + detail,
                 failed);
     }
 

@@ -80,6 +80,9 @@ final class RolloutNodeOptions {
                                         + " admin.tokens, and pass --token-file."
                                 : error);
             }
+            if (reply.hasNoFieldOf(type)) {
+                throw new IOException("the response is not from a Headgate node: it has other fields");
+            }
             return switch (Attempt.at(() -> Json.read(reply.body(), type))) {
                 case Attempt.Made<T>(var value) -> value;
                 case Attempt.Failed<T>(var why) ->

@@ -1,6 +1,7 @@
 package io.headgate.cli.sql;
 
 import io.headgate.base.AddressText;
+import io.headgate.base.ErrorText;
 import io.headgate.cli.AdminOptions;
 import io.headgate.cli.CommandError;
 import io.headgate.cli.DurationConverter;
@@ -135,7 +136,7 @@ public final class SqlCommand implements Callable<Integer> {
             return CommandError.say(
                     spec,
                     asked.stream().map(StoreEndpoint::toString).collect(Collectors.joining(", ")) + ": "
-                            + String.valueOf(e.getMessage()).replaceFirst("^FATAL: ", ""));
+                            + ErrorText.of(e).replaceFirst("^FATAL: ", ""));
         }
     }
 

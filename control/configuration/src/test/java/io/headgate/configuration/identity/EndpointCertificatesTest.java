@@ -123,7 +123,7 @@ final class EndpointCertificatesTest {
             assertThat(send("/")).contains("502");
             return testbed.events.stream()
                     .anyMatch(event -> event instanceof ProxyEvent.TlsFailed failed
-                            && failed.why().contains("CERTIFICATE_REQUIRED"));
+                            && failed.why().contains("certificate_required"));
         });
     }
 

@@ -59,7 +59,8 @@ public final class PlanReader {
             }
             return read(file.toString(), TextFile.read(file), folderOf(file));
         } catch (IOException e) {
-            return unreadable(file, "cannot read the plan: " + ErrorText.of(e) + ". headgate drill new generates one.");
+            return unreadable(
+                    file, "cannot read the plan: " + ErrorText.of(file, e) + ". headgate drill new generates one.");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.headgate.failover.postgres;
 
+import io.headgate.base.ErrorText;
 import io.headgate.failover.DataStoreException;
 import io.headgate.failover.DataStoreException.Kind;
 import io.headgate.failover.PostgresLogin;
@@ -171,7 +172,8 @@ public final class PostgresConnection implements AutoCloseable {
         boolean isLogin = state.startsWith("28") || state.startsWith("3D") || state.equals("42501");
         boolean isAway = state.startsWith("08") || state.equals(SETTING_UP);
         Kind kind = isLogin ? Kind.SETUP : isAway ? Kind.UNREACHABLE : Kind.FAILED;
-        return new DataStoreException(kind, where + ": " + e.getMessage(), e);
+        return new DataStoreException(
+                kind, where + ": " + (e.getCause() == null ? e.getMessage() : ErrorText.of(e)), e);
     }
 
     @Override
