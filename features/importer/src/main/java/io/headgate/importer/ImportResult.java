@@ -114,7 +114,8 @@ public record ImportResult(String yaml, int directives, List<Finding> findings, 
                 /* bounds= */ null,
                 /* isFromOthers= */ false);
         return switch (ConfigReader.read(root, files)) {
-            case ConfigResult.Invalid(var problems) -> problems;
+            case ConfigResult.Invalid(var problems) ->
+                problems.stream().map(ImportResult::forOwnFile).toList();
             case ConfigResult.Valid(var configuration, var warnings) -> {
                 List<ConfigProblem> problems = new ArrayList<>(warnings);
                 // Compiling loads the certificates, so it needs them on this machine.
@@ -127,6 +128,19 @@ public record ImportResult(String yaml, int directives, List<Finding> findings, 
                 yield problems;
             }
         };
+    }
+
+    /** The check tolerates missing files as for a shared configuration, but a node's own file may name a sidecar. */
+    private static ConfigProblem forOwnFile(ConfigProblem problem) {
+        return problem.key().equals("tracing.endpoint") && problem.message().contains("is local to each node")
+                ? new ConfigProblem(
+                        ConfigProblem.Severity.WARNING,
+                        problem.kind(),
+                        problem.at(),
+                        problem.key(),
+                        problem.message(),
+                        problem.suggestions())
+                : problem;
     }
 
     /** Whether {@code headgate check} accepts the configuration, provided that the files that it names are usable. */

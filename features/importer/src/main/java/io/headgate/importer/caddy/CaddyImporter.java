@@ -61,6 +61,7 @@ public final class CaddyImporter implements Importer {
         var automatic = new AutomaticHttps(options, output);
         var listeners = new CaddyListeners(sites, options, automatic, context, output);
         new CaddyHosts(listeners.list(), matchedHosts, automatic, output).write();
+        output.tracing().finish();
 
         blocks.forEach(CaddyImporter::reportUnreached);
         return output;

@@ -140,6 +140,7 @@ final class FrontendTranslator {
     private RequestBranch start(Bound bound) {
         var start = new RequestBranch(
                 bound.frontend(), bound.address(), new BindCertificates(file, bound.address()), bound.rules());
+        actions.otelFilters().apply(bound.frontend(), start);
         var logs = new TrafficLogs(file, output, start);
         if (bound.isHttp()) {
             start.logTo(logs.accessLog());

@@ -3,6 +3,7 @@ package io.headgate.importer.haproxy;
 import io.headgate.configuration.yaml.TextRule;
 import io.headgate.importer.haproxy.syntax.HaproxyDirective;
 import io.headgate.importer.haproxy.syntax.HaproxySection;
+import io.headgate.importer.source.Ledger;
 import io.headgate.importer.source.SourceException;
 import io.headgate.importer.source.SourceFiles;
 import java.nio.file.Files;
@@ -31,6 +32,7 @@ record HaproxyFile(
         Map<String, String> environment,
         Path directory,
         SourceFiles files,
+        Ledger ledger,
         SampleMaps maps,
         List<ProxyRule> counterRules,
         Map<Path, List<String>> lists,
@@ -103,7 +105,7 @@ record HaproxyFile(
     }
 
     /** A copy of a configuration has the files that it names in its own directory, or in the one above. */
-    private Optional<Path> find(String name, HaproxyDirective from) {
+    Optional<Path> find(String name, HaproxyDirective from) {
         Path file = path(name, from);
         if (Files.isRegularFile(file)) {
             return Optional.of(file);

@@ -25,6 +25,7 @@ public final class HaproxyImporter implements Importer {
         var output = new OutputConfig();
         HaproxyFile source = HaproxyParser.parse(file, files, ledger, environment, output);
         new FrontendTranslator(source, output).translate();
+        output.tracing().finish();
         source.maps().removeUnused();
         source.sections().forEach(section -> HaproxyVerdicts.complete(section, source));
         return output;

@@ -96,6 +96,7 @@ final class HaproxyParser {
                 parser.environment,
                 file.toAbsolutePath().normalize().resolveSibling(""),
                 files,
+                ledger,
                 new SampleMaps(output),
                 StickCounters.rules(parser.sections),
                 new HashMap<>(),

@@ -56,8 +56,8 @@ record ProxyRule(
     private static List<ProxyRule> ofRequest(HaproxySection section) {
         List<ProxyRule> rules = new ArrayList<>(ofSets(section, "tcp-request content"));
         for (HaproxyDirective line : section.directives()) {
-            boolean isPlugin =
-                    line.is("filter") && !line.word(1).matches("compression|cache|fcgi-app|trace|bwlim-.*|opentracing");
+            boolean isPlugin = line.is("filter")
+                    && !line.word(1).matches("compression|cache|fcgi-app|trace|bwlim-.*|open(tracing|telemetry)");
             if (isPlugin
                     || isMisspeltRestriction(line)
                     || (OTHER_RESTRICTION.matcher(line.word(0)).matches() && !isLegacyRule(section, line))) {
@@ -161,7 +161,7 @@ record ProxyRule(
     boolean controlsAccess() {
         return !action.word(0)
                 .matches("use_backend|use-server|" + FORWARD
-                        + "|capture|do-log|track-sc.|wait-for-.*|cache-.*|(un)?set-.*|(add|del|replace)-.*");
+                        + "|capture|do-log|otel-group|track-sc.|wait-for-.*|cache-.*|(un)?set-.*|(add|del|replace)-.*");
     }
 
     /** Returns whether the action only refuses the request. */

@@ -5,6 +5,7 @@ import io.headgate.importer.haproxy.syntax.HaproxySection;
 import io.headgate.importer.header.HeaderEditWriter;
 import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
+import io.headgate.importer.output.OutputTracing;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.source.Ledger;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ final class RequestBranch {
     private final Map<HaproxyUsers, String> authenticators = new LinkedHashMap<>();
     private final Set<String> limits = new LinkedHashSet<>();
     private Object accessLog = "off";
+    private @Nullable OutputMap tracing;
     private boolean buffersRequest;
     private BranchFacts facts = new BranchFacts();
     private HeaderRuleEdits requestHeaders = new HeaderRuleEdits();
@@ -73,6 +75,7 @@ final class RequestBranch {
         copy.route = route.copy();
         copy.limits.addAll(limits);
         copy.accessLog = accessLog;
+        copy.tracing = tracing;
         copy.buffersRequest = buffersRequest;
         copy.path = path;
         copy.rest = rest;
@@ -257,6 +260,15 @@ final class RequestBranch {
         accessLog = logs;
     }
 
+    /** Sets the value of the route's {@code tracing}. */
+    void trace(OutputMap settings) {
+        tracing = settings;
+    }
+
+    boolean isTraced() {
+        return tracing != null;
+    }
+
     void bufferRequest() {
         buffersRequest = true;
     }
@@ -372,6 +384,9 @@ final class RequestBranch {
         }
         headers.addAll(responseHeaders.steps("response", facts, maps));
         route.put("access-log", accessLog);
+        if (tracing != null) {
+            route.put(OutputTracing.KEY, tracing);
+        }
         if (!limits.isEmpty() && !route.has("drop")) {
             route.put("limits", limits);
             rejection().ifPresent(page -> route.add("error-pages", page.copy()));

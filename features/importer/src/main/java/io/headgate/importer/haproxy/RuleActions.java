@@ -46,6 +46,7 @@ final class RuleActions {
     private final LocalReplies replies;
     private final BackendForwarding forwarding;
     private final TableLimits limits;
+    private final OtelFilters otelFilters;
 
     RuleActions(HaproxyFile file, OutputConfig output, LocalReplies replies, BackendForwarding forwarding) {
         this.file = file;
@@ -53,6 +54,11 @@ final class RuleActions {
         this.replies = replies;
         this.forwarding = forwarding;
         this.limits = new TableLimits(file, output);
+        this.otelFilters = new OtelFilters(file, output);
+    }
+
+    OtelFilters otelFilters() {
+        return otelFilters;
     }
 
     /** Returns the effect, or nothing if the rule does not affect the routes. */
@@ -93,6 +99,10 @@ final class RuleActions {
         if (rule.action().is("normalize-uri") && rule.action().word(1).matches("path-strip-dot(dot)?")) {
             entry.differs("Headgate resolves the dot segments of every path, before any rule.");
             return Optional.of(new RuleEffect(AclCondition.never(), _ -> {}, /* fallback= */ null));
+        }
+        if (name.equals("otel-group")) {
+            entry.unsupported("Rules cannot add to a span. Use the route's tracing.attributes.");
+            return Optional.empty();
         }
         if (name.equals("do-log")) {
             entry.unsupported("Headgate logs a request once, when it ends.");
@@ -374,5 +384,6 @@ final class RuleActions {
             action.entry().differs("This file has no enabled backend " + action.word(1) + ".");
         }
         backend.ifPresentOrElse(branch::enter, () -> replies.unavailable(branch));
+        backend.filter(chosen -> !chosen.equals(frontend)).ifPresent(chosen -> otelFilters.apply(chosen, branch));
     }
 }

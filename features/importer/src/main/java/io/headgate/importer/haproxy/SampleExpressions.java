@@ -339,7 +339,7 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
     /** A variable of the process keeps the constant that the global section gives it, unless a rule changes it. */
     private FetchedSample initialValue(String variable) {
         if (variable.matches("(txn|req)\\.[\\w.]+")) {
-            return new FetchedSample.Absent();
+            return branch.isObscured(OtelFilters.VARIABLES) ? unavailable(variable) : new FetchedSample.Absent();
         }
         return file.global()
                 .use("set-var " + variable)

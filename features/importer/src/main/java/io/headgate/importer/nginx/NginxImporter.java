@@ -35,10 +35,11 @@ public final class NginxImporter implements Importer {
         Path prefix = parser.prefix().toAbsolutePath().normalize();
         for (NginxDirective section : sections(main)) {
             var scope = new NginxScope(section.use(), null);
-            var translation = new NginxTranslation(output, scope, prefix);
+            var translation = new NginxTranslation(output, main, scope, prefix);
             if (section.name().equals("http")) {
                 new NginxHosts(translation).translate();
                 translation.logs.hoist();
+                output.tracing().finish();
             } else {
                 new StreamServers(translation).translate();
             }

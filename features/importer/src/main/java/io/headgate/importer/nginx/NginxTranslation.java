@@ -1,6 +1,7 @@
 package io.headgate.importer.nginx;
 
 import io.headgate.importer.match.SearchRegex;
+import io.headgate.importer.nginx.module.TracingModule;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.nginx.syntax.NginxValues;
@@ -38,6 +39,7 @@ final class NginxTranslation {
     final NginxPools pools;
     final NginxLimits limits;
     final NginxLogs logs;
+    final TracingModule tracing;
     final NginxAccess access = new NginxAccess();
     final ClearTextRedirects clearTextRedirects = new ClearTextRedirects();
     final RealIp realIp = new RealIp(this);
@@ -68,11 +70,12 @@ final class NginxTranslation {
     private final Map<String, Optional<SearchRegex>> regexes = new HashMap<>();
 
     /** @param prefix absolute; the directory of nginx.conf */
-    NginxTranslation(OutputConfig output, NginxScope top, Path prefix) {
+    NginxTranslation(OutputConfig output, NginxDirective main, NginxScope top, Path prefix) {
         this.output = output;
         this.top = top;
         this.prefix = prefix;
         logs = new NginxLogs(this, top);
+        tracing = TracingModule.of(main, top, prefix, output.tracing());
         pools = new NginxPools(output, top, this::file);
         limits = new NginxLimits(output, top);
         lookups = new Lookups(this, output);

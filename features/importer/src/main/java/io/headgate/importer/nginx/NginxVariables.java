@@ -1,10 +1,12 @@
 package io.headgate.importer.nginx;
 
 import io.headgate.configuration.yaml.TextRule;
+import io.headgate.importer.match.SearchRegex;
 import io.headgate.importer.nginx.LookupTable.Row;
 import io.headgate.importer.nginx.Lookups.Kind;
 import io.headgate.importer.nginx.Lookups.Lookup;
 import io.headgate.importer.nginx.syntax.NginxDirective;
+import io.headgate.importer.output.OutputTracing;
 import io.headgate.importer.output.ValueTemplate;
 import io.headgate.importer.output.WholeRegex;
 import java.util.HashMap;
@@ -15,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -191,6 +194,27 @@ final class NginxVariables {
             case "request" -> expand("$request_method $request_uri $server_protocol");
             case "binary_remote_addr" ->
                 directive.name().matches("limit_\\w+|set") ? client() : PathCaptures.unknown("$" + name);
+            case "otel_trace_id", "opentelemetry_trace_id" -> ofTrace(name, OutputTracing.TRACE_ID);
+            case "otel_span_id", "opentelemetry_span_id" -> ofTrace(name, OutputTracing.SPAN_ID);
+            case "otel_parent_id" -> ofParent(name, "([0-9a-f]{16})-[0-9a-f]{2}");
+            case "otel_parent_sampled" ->
+                directive.name().equals("otel_trace")
+                        ? PathCaptures.unknown("$" + name)
+                        : lookups.choice(
+                                directive,
+                                name,
+                                ofParent(name, "[0-9a-f]{16}-[0-9a-f]([13579bdf])"),
+                                "",
+                                "0",
+                                ValueTemplate.literal("1"));
+            case "opentelemetry_context_traceparent" -> {
+                directive.entry().differs("$" + name + " always has the flag sampled, and no ids without tracing.");
+                yield ValueTemplate.literal("00-")
+                        .plus(OutputTracing.TRACE_ID)
+                        .plus("-")
+                        .plus(OutputTracing.SPAN_ID)
+                        .plus("-01");
+            }
             case "ssl_early_data" -> ValueTemplate.EMPTY;
             case "upstream_cache_status" -> {
                 directive.entry().differs("Headgate has no response cache, so $upstream_cache_status is empty.");
@@ -198,6 +222,36 @@ final class NginxVariables {
             }
             default -> request == null ? outsideLocation(name) : inLocation(request, name);
         };
+    }
+
+    private ValueTemplate ofTrace(String name, ValueTemplate id) {
+        // Only the official module generates ids for a request that it does not trace.
+        if (name.startsWith("otel_")) {
+            translation
+                    .output
+                    .tracing()
+                    .ifAnyUntraced(directive.entry(), "$" + name + " is not generated on routes without tracing.");
+        }
+        return id;
+    }
+
+    /** Returns the group in an expression for the end of the client's {@code traceparent}, if nginx reads that. */
+    private ValueTemplate ofParent(String name, String end) {
+        Predicate<NginxDirective> extracts =
+                it -> it.name().equals("otel_trace_context") && it.arg(0).matches("extract|propagate");
+        if (request == null
+                ? translation.top.block().descendants().noneMatch(extracts)
+                : request.scope.find("otel_trace_context").filter(extracts).isEmpty()) {
+            return ValueTemplate.EMPTY;
+        } else if (request == null
+                && translation.top.find("otel_trace_context").filter(extracts).isEmpty()) {
+            directive.entry().differs("$" + name + " is also read in the blocks that ignore traceparent.");
+        }
+        SearchRegex regex = translation.regex(
+                directive,
+                "^00-[0-9a-f]{32}-" + end.replaceFirst("\\(", "(?<" + name + "_field>") + "$",
+                /* ignoreCase= */ false);
+        return lookups.group(directive, ValueTemplate.variable("header.traceparent"), regex, 1);
     }
 
     /** nginx applies the {@code set_real_ip_from} of a location after its script. */

@@ -105,6 +105,8 @@ final class ProxyHeaders {
             setHost(header);
         } else if (name.equals("upgrade") && !text.isEmpty() && !text.contains("$")) {
             header.entry().differs("Headgate asks the endpoint for an upgrade only if the client does.");
+        } else if (name.matches("trace(parent|state)") && text.matches("(?s).*\\$\\{?(otel|opentelemetry)_.*")) {
+            header.entry().differs("Headgate sets this header itself on traced routes, with the span of the attempt.");
         } else if (ReservedHeaders.isManaged(name)) {
             header.entry().unnecessary("Headgate manages this header, and forwards WebSocket upgrades by default.");
         } else if (isDefault && !needsMap && !isReplaced && passesClientHeaders()) {

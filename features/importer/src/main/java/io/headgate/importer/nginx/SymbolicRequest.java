@@ -9,9 +9,11 @@ import io.headgate.importer.match.RequestCondition.PathStartsWith;
 import io.headgate.importer.match.SearchRegex;
 import io.headgate.importer.match.Truth;
 import io.headgate.importer.nginx.UntranslatableException.UndecidablePathException;
+import io.headgate.importer.nginx.module.TracingModule;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.output.OutputMap;
+import io.headgate.importer.output.OutputTracing;
 import io.headgate.importer.output.ValueTemplate;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,6 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -316,6 +319,45 @@ final class SymbolicRequest {
                 .filter(directive -> trail.size() == 1 || !directive.name().equals("return"))
                 .forEach(directive -> commented.source(directive.entry()));
         server.translation.logs.addTo(commented.putAll(body), this);
+        server.translation.tracing.route(scope, new SpanValues()).ifPresent(it -> commented.put(OutputTracing.KEY, it));
         return new ConditionalRoute(List.of(), capturing, commented);
+    }
+
+    /** The variables of this request, for the settings of its spans. */
+    private final class SpanValues implements TracingModule.Values {
+        @Override
+        public ValueTemplate withConstants(String text) {
+            return NginxVariables.replace(
+                    text,
+                    name -> name.equalsIgnoreCase("server_name")
+                            ? server.primaryName()
+                            : variables.getOrDefault(name.toLowerCase(Locale.ROOT), ValueTemplate.variable(name)));
+        }
+
+        @Override
+        public Optional<String> resolved(NginxDirective directive, String text) {
+            return attempt(() -> server.translation
+                    .lookups
+                    .fixed(SymbolicRequest.this, directive, expand(directive, text))
+                    .replace(name ->
+                            ValueTemplate.literal(PathCaptures.isUnknown(name) ? name.substring(1) : "$" + name))
+                    .text());
+        }
+
+        @Override
+        public Optional<Boolean> targetMatches(NginxDirective directive, String regex) {
+            directive.entry().differs("The expression is matched against the decoded path, without the query.");
+            return attempt(() -> branches.holds(
+                    new PathMatches(server.translation.regex(directive, regex, /* ignoreCase= */ true))));
+        }
+
+        private static <T> Optional<T> attempt(Supplier<T> value) {
+            try {
+                return Optional.of(value.get());
+            } catch (UntranslatableException e) {
+                e.report();
+                return Optional.empty();
+            }
+        }
     }
 }

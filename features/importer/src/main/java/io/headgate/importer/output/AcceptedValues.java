@@ -2,6 +2,7 @@ package io.headgate.importer.output;
 
 import io.headgate.configuration.read.AddressReader;
 import io.headgate.configuration.template.TemplateConfig;
+import io.headgate.configuration.tls.HttpUrls;
 import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.configuration.yaml.TextRule;
@@ -51,6 +52,10 @@ public final class AcceptedValues {
 
     public static boolean isEndpoint(String address) {
         return AddressReader.endpoint(scalar(address)) != null;
+    }
+
+    static boolean isUrl(String url) {
+        return HttpUrls.read(scalar(url), "a URL") != null;
     }
 
     public static boolean isBind(String address) {

@@ -12,6 +12,7 @@ public final class OutputConfig {
     private static final int MAX_REALM_LENGTH = 256;
 
     private final OutputMap document = new OutputMap();
+    private final OutputTracing tracing = new OutputTracing(document);
     private final Map<String, UniqueNames> names = new HashMap<>();
     private final Map<OutputMap, String> issuers = new HashMap<>();
     private final Map<OutputMap, String> authenticators = new HashMap<>();
@@ -28,6 +29,10 @@ public final class OutputConfig {
     /** Returns the top level, for keys such as {@code access-log}. */
     public OutputMap document() {
         return document;
+    }
+
+    public OutputTracing tracing() {
+        return tracing;
     }
 
     /** Adds a listener, and returns its name, which is valid, unique and close to the preferred one. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.headgate.base.ErrorText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -90,7 +91,7 @@ public final class SourceFiles {
         } catch (AccessDeniedException _) {
             throw new SourceException(place + file + " cannot be read: permission denied");
         } catch (IOException e) {
-            throw new SourceException(place + file + " cannot be read: " + e.getMessage());
+            throw new SourceException(place + file + " cannot be read: " + ErrorText.of(file, e));
         }
     }
 
@@ -157,7 +158,7 @@ public final class SourceFiles {
         } catch (InvalidPathException | PatternSyntaxException _) {
             throw new SourceException(from, pattern + " is not a valid file name or pattern");
         } catch (IOException | DirectoryIteratorException e) {
-            throw new SourceException(from, "cannot list the files of " + pattern + ": " + e);
+            throw new SourceException(from, "cannot list the files of " + pattern + ": " + ErrorText.of(e));
         }
     }
 

@@ -41,6 +41,18 @@ final class CaddyImporterTest {
         }
     }
 
+    @Test
+    void tracingAppliesToItsRoutesAndLeavesTheExporterToTheEnvironment() throws IOException {
+        Imported imported = site(
+                "handle /api/* {; tracing {; span api; span_attributes {; team shop; path {path}; }; }; header X-Trace {http.vars.trace_id}; reverse_proxy a:1; }; respond hello");
+
+        assertThat(imported.output())
+                .contains("span-name: api", "team: shop", "${trace-id}", "tracing: false", "trusted-clients")
+                .doesNotContain("protocol: grpc", "sample");
+        assertThat(imported.reported(Verdict.UNSUPPORTED)).containsExactly("path {path}");
+        assertThat(imported.reported(Verdict.DIFFERS)).contains("tracing");
+    }
+
     /** Imports a Caddyfile whose lines may be separated by semicolons. */
     private Imported translate(String text) throws IOException {
         Path file = Files.writeString(directory.resolve("Caddyfile"), text.replace("; ", "\n"));

@@ -31,6 +31,7 @@ final class ChainState {
 
     private ResponseHeaders responseHeaders = new ResponseHeaders();
     private final OutputMap filters = new OutputMap();
+    private OutputMap tracing = new OutputMap();
     private @Nullable CaddyDirective templates;
 
     /** The headers of {@code forward_auth}: the service's names by those that the endpoint gets. */
@@ -46,6 +47,7 @@ final class ChainState {
         copy.requestHeaders.addAll(requestHeaders);
         copy.responseHeaders = responseHeaders.copy();
         copy.filters.putAll(filters);
+        copy.tracing = tracing;
         copy.templates = templates;
         copy.copiedHeaders.putAll(copiedHeaders);
         return copy;
@@ -79,6 +81,11 @@ final class ChainState {
     /** Returns the keys, such as {@code compress}, that the route gets whatever its action. */
     OutputMap filters() {
         return filters;
+    }
+
+    /** Returns the key {@code tracing} for the route that a client's request matches. Copies of the state share it. */
+    OutputMap tracing() {
+        return tracing;
     }
 
     /** Returns the directive {@code templates} that the response has to pass, if any. */

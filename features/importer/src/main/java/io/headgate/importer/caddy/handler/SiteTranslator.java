@@ -113,12 +113,14 @@ public final class SiteTranslator {
                 PathFacts.explore(BranchExplorer.of(site.entry().at(), List.of()), context.output(), facts -> {
                     var state = new ChainState(new CaddyRequest(origin, facts));
                     state.enter(handlers, 0);
-                    if (logs == null) {
-                        return run(state, 0).route();
+                    if (logs != null) {
+                        state.filters().put(SiteLogs.KEY, logs);
                     }
-                    state.filters().put(SiteLogs.KEY, logs);
                     OutputMap route = run(state, 0).route();
-                    return route.has(SiteLogs.KEY) ? route : route.copy().put(SiteLogs.KEY, logs);
+                    if (logs != null && !route.has(SiteLogs.KEY)) {
+                        route = route.copy().put(SiteLogs.KEY, logs);
+                    }
+                    return state.tracing().isEmpty() ? route : route.copy().putAll(state.tracing());
                 });
         if (routes.size() > maxRoutes) {
             throw tooComplex();
@@ -427,7 +429,8 @@ public final class SiteTranslator {
                 }
             }
             case "push" -> directive.unnecessary("Browsers no longer accept HTTP/2 server push.");
-            case "tracing" -> directive.unsupported("Headgate does not export traces.");
+            case "tracing" ->
+                TracingDirective.apply(directive, state, context.output().tracing());
             case "map" -> {
                 directive.translated();
                 request.addMap(

@@ -79,6 +79,9 @@ public final class CaddyPlaceholders {
             entry("tls_cipher", "tls-cipher"),
             entry("tls.cipher_suite", "tls-cipher"),
             entry("time.now.common_log", "time-local"),
+            // Not Caddy's: tracing gives these to the vars trace_id and span_id.
+            entry("tracing.trace_id", "trace-id"),
+            entry("tracing.span_id", "span-id"),
             entry("uuid", "request-id"));
 
     private static final Map<Integer, String> STATUS_TEXTS = Map.ofEntries(

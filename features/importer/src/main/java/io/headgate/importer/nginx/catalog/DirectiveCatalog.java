@@ -119,9 +119,16 @@ public final class DirectiveCatalog {
                     content_by_lua* js_import js_path js_include js_content js_header_filter js_body_filter js_var
                     js_shared_dict_zone js_fetch_* perl_modules perl_require perl
                     """),
+            unnecessary("No route of the output is traced with it.", """
+                    otel_(exporter|service_name|resource_attr|trace|trace_context|span_name|span_attr) opentelemetry
+                    opentelemetry_(config|service_name|otlp_traces_endpoint|traces_sampler(_ratio)?|span_processor)
+                    opentelemetry_(bsp_*|operation_name|trust_incoming_spans|attribute|propagate|capture_headers)
+                    opentelemetry_(ignore_paths|sensitive_header_(names|values))
+                    """),
+            unsupported("The importer does not know this setting of tracing.", "otel_* opentelemetry_*"),
             unsupported("Headgate has no equivalent.", """
                     mail scgi_* memcached_* userid* *_bind uwsgi_modifier* fastcgi_catch_stderr
-                    mirror_request_body auth_delay secure_link_md5 otel_* opentracing* early_hints
+                    mirror_request_body auth_delay secure_link_md5 opentracing* early_hints
                     *_pass_trailers upload_progress* track_uploads report_uploads pagespeed random_index
                     post_action uwsgi_string ssl_ech_file
                     rtmp rtmp_* echo_* ssl_ct ssl_ct_* *ssl_key_log session_log* zstd_dict_file state queue
@@ -137,9 +144,10 @@ public final class DirectiveCatalog {
                     *_intercept_errors gzip gzip_vary gzip_static gzip_comp_level gzip_min_length sendfile tcp_*
                     log_not_found server_tokens autoindex http2 ssl_certificate ssl_certificate_key ssl_ciphers
                     ssl_verify_client set_real_ip_from real_ip_* proxy_cache auth_basic_user_file
+                    otel_(trace*|*_name) opentelemetry(_(?!attribute)*)?
                     """), pattern("""
                     add_header *_set_header set return expires proxy_redirect keepalive_timeout *_buffers limit_conn
-                    auth_request_set
+                    auth_request_set otel_*_attr opentelemetry_attribute
                     """), pattern("rewrite fastcgi_param uwsgi_param"));
 
     private DirectiveCatalog() {}
@@ -237,7 +245,7 @@ public final class DirectiveCatalog {
             if (!directive.entry().hasVerdict()) {
                 settle(directive, block.entry().isUntranslated());
             }
-            if (directive.name().matches("acme_issuer|match")) {
+            if (directive.name().matches("acme_issuer|match|otel_exporter|opentelemetry_config")) {
                 // The names in this block mean nothing outside it.
                 directive.children().stream()
                         .filter(setting -> !setting.entry().hasVerdict())

@@ -66,7 +66,11 @@ public final class InertDirectives {
             new Feature("mirror"),
             new Feature("session_log"),
             new Feature("opentracing"),
-            new Feature("otel_*", "otel_trace", "no block turns tracing on"),
+            new Feature(
+                    pattern("otel_*"),
+                    it -> it.name().matches("otel_trace(_context)?")
+                            && !it.arg(0).matches("off|ignore|extract"),
+                    "no block turns tracing on"),
             new Feature("addition_types", "add_(before|after)_body", "no block adds to a body"),
             new Feature("xslt_* xml_entities", "xslt_stylesheet", "no block has a stylesheet"),
             new Feature(

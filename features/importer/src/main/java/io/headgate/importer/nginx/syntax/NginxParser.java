@@ -3,6 +3,7 @@ package io.headgate.importer.nginx.syntax;
 import io.headgate.configuration.template.MapFile;
 import io.headgate.importer.nginx.syntax.NginxTokenizer.End;
 import io.headgate.importer.nginx.syntax.NginxTokenizer.Statement;
+import io.headgate.importer.output.OutputTracing;
 import io.headgate.importer.source.Ledger;
 import io.headgate.importer.source.SourceException;
 import io.headgate.importer.source.SourceFiles;
@@ -111,7 +112,9 @@ public final class NginxParser {
     private NginxDirective directive(NginxTokenizer tokens, Statement statement, Nesting nesting) {
         String name = statement.words().getFirst();
         Ledger.Entry shared = nesting.shared();
-        Ledger.Entry entry = shared == null ? ledger.enter(statement.at(), shown(statement.words())) : shared;
+        Ledger.Entry entry = shared == null
+                ? ledger.enter(statement.at(), shown(withoutSecrets(statement.words(), nesting.parent())))
+                : shared;
         List<NginxDirective> children = List.of();
         if (statement.end() == End.OPEN_BRACE && name.endsWith("_by_lua_block")) {
             tokens.skipLua(statement.at());
@@ -125,6 +128,12 @@ public final class NginxParser {
             rowCount = 0;
             isInGeo = name.equals("geo");
             children = block(tokens, statement, inner);
+        } else if (name.equals("opentelemetry_config") && statement.words().size() == 2) {
+            children = resolver.find(statement.words().getLast(), entry).stream()
+                    .flatMap(path ->
+                            TomlSettings.parse(path.toString(), files.include(path, statement.at(), 1), ledger)
+                                    .stream())
+                    .toList();
         }
         var directive = new NginxDirective(
                 name, statement.words().subList(1, statement.words().size()), children, entry);
@@ -132,6 +141,21 @@ public final class NginxParser {
             directive.setIncludedRows(includedRows);
         }
         return directive;
+    }
+
+    /** Removes the credentials for a collector of traces. */
+    private static List<String> withoutSecrets(List<String> words, String parent) {
+        String name = words.getFirst();
+        if (words.size() < 2) {
+            return words;
+        } else if (name.equals("env")) {
+            return List.of(name, words.get(1).replaceFirst("(?s)^(OTEL_\\w+=).*", "$1..."));
+        } else if (name.equals("header") && parent.equals("otel_exporter")) {
+            return List.of(name, words.get(1).replaceFirst("(?s)[:= ].*", ""), "...");
+        }
+        return name.matches("(opentelemetry_otlp_traces_)?endpoint")
+                ? List.of(name, OutputTracing.withoutCredentials(words.get(1)))
+                : words;
     }
 
     private static String shown(List<String> words) {

@@ -85,7 +85,11 @@ public final class NginxScope {
 
     /** Returns the directives of a name that apply here. */
     public List<NginxDirective> all(String name) {
-        return declaring(name).map(scope -> scope.own(name)).orElse(List.of());
+        // opentelemetry_propagate adds these two directives to its block, which then inherits neither.
+        boolean isAdded = name.equals("proxy_set_header") || name.equals("fastcgi_param");
+        return (isAdded ? declaring(name, "opentelemetry_propagate") : declaring(name))
+                .map(scope -> scope.own(name))
+                .orElse(List.of());
     }
 
     /** Returns the {@code add_header} directives that apply here, in their order, by {@code add_header_inherit}. */
