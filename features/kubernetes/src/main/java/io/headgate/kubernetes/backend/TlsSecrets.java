@@ -2,6 +2,7 @@ package io.headgate.kubernetes.backend;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.model.ListenerConfig.Certificate;
 import io.headgate.configuration.yaml.IntRange;
 import io.headgate.configuration.yaml.SourcePosition;
@@ -143,11 +144,7 @@ public final class TlsSecrets {
 
     /** Returns the innermost message as one short line. It may quote the certificate, which a tenant has written. */
     private static String cause(Throwable failure) {
-        Throwable root = failure;
-        while (root.getCause() != null && root.getCause().getMessage() != null) {
-            root = root.getCause();
-        }
-        String message = String.valueOf(root.getMessage()).replaceAll("[^ -~]+", " ");
+        String message = ErrorText.of(failure).replaceAll("[^ -~]+", " ");
         return message.length() > MAX_CAUSE_CHARS ? message.substring(0, MAX_CAUSE_CHARS) + "..." : message;
     }
 

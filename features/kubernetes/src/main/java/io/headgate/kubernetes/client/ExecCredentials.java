@@ -1,6 +1,7 @@
 package io.headgate.kubernetes.client;
 
 import io.headgate.apiclient.ApiCredentials;
+import io.headgate.base.ErrorText;
 import io.headgate.pki.FileReloader;
 import io.headgate.pki.JdkClientTls;
 import io.headgate.pki.PemFile;
@@ -98,8 +99,7 @@ final class ExecCredentials implements ApiCredentials {
             JsonNode status = status(plugin.run(request));
             return new Result(credential(status), "", expiry(status));
         } catch (IOException e) {
-            return new Result(
-                    null, String.valueOf(e.getMessage()), clock.instant().plus(FAILURE_LIFETIME));
+            return new Result(null, ErrorText.of(e), clock.instant().plus(FAILURE_LIFETIME));
         }
     }
 

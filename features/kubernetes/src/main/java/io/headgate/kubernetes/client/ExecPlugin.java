@@ -1,6 +1,7 @@
 package io.headgate.kubernetes.client;
 
 import io.headgate.apiclient.JsonApiClient;
+import io.headgate.base.ErrorText;
 import io.headgate.subprocess.ProcessFamily;
 import java.io.IOException;
 import java.io.InputStream;
@@ -134,7 +135,7 @@ final class ExecPlugin {
         } catch (TimeoutException e) {
             throw new IOException(this + " did not finish within " + timeout.toSeconds() + " s", e);
         } catch (ExecutionException e) {
-            throw new IOException("cannot read the output of " + this + ": " + e.getCause(), e);
+            throw new IOException("cannot read the output of " + this + ": " + ErrorText.of(e), e);
         } finally {
             // The plugin may have exited, and left a child that keeps its output open.
             if (!isFinished) {
@@ -151,7 +152,8 @@ final class ExecPlugin {
             return ProcessFamily.startCommand(builder);
         } catch (IOException e) {
             String hint = installHint.isBlank() ? "" : ". " + JsonApiClient.clipped(installHint.strip());
-            throw new IOException(this + " cannot be started: " + e.getMessage() + hint, e);
+            throw new IOException(
+                    this + " cannot be started: " + ErrorText.of(e).replaceFirst("^cannot run .*: ", "") + hint, e);
         }
     }
 

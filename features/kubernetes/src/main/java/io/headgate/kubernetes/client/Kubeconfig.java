@@ -2,6 +2,7 @@ package io.headgate.kubernetes.client;
 
 import io.headgate.apiclient.ApiCredentials;
 import io.headgate.apiclient.RemoteApiTls;
+import io.headgate.base.ErrorText;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.pki.JdkClientTls;
 import io.headgate.pki.PemFile;
@@ -97,7 +98,9 @@ public final class Kubeconfig {
     private static List<String> contents(List<Path> files) throws IOException {
         List<String> contents = new ArrayList<>();
         for (Path file : files) {
-            if (!Files.isRegularFile(file) || Files.size(file) > MAX_BYTES) {
+            if (Files.notExists(file)) {
+                throw new IOException(file + ": the kubeconfig does not exist");
+            } else if (!Files.isRegularFile(file) || Files.size(file) > MAX_BYTES) {
                 throw new IOException(
                         file + ": the kubeconfig is not a file, or is larger than " + MAX_BYTES + " bytes");
             }
@@ -214,7 +217,7 @@ public final class Kubeconfig {
         try {
             return CertifiedKey.of(key.privateKey(), certificate.certificates());
         } catch (InvalidKeyException e) {
-            throw new IOException(key.path() + " " + e.getMessage(), e);
+            throw new IOException(key.path() + " " + ErrorText.of(e), e);
         }
     }
 

@@ -54,8 +54,7 @@ public final class KubernetesClient implements AutoCloseable {
     /**
      * Creates a client. It reads the TLS files, but does not connect yet.
      *
-     * @throws IllegalArgumentException if the address is invalid
-     * @throws IOException naming a TLS file that is missing or invalid
+     * @throws IOException if the address is invalid, or a TLS file is missing or invalid
      */
     public static KubernetesClient of(KubernetesAccess access) throws IOException {
         return of(access, new TaskSupervisor(), OutboundProxySource.NONE);

@@ -3,6 +3,7 @@ package io.headgate.kubernetes.client;
 import io.headgate.apiclient.JsonApiClient;
 import io.headgate.apiclient.OutboundProxySource;
 import io.headgate.apiclient.RemoteApiException;
+import io.headgate.base.ErrorText;
 import io.headgate.base.task.TaskSupervisor;
 import java.io.IOException;
 import java.time.Duration;
@@ -51,7 +52,11 @@ final class ReloadingApiClient implements AutoCloseable {
     }
 
     private JsonApiClient connect(KubernetesAccess access) throws IOException {
-        return JsonApiClient.multiplexed(access.address(), access.credentials(), access.tls(), proxy);
+        try {
+            return JsonApiClient.multiplexed(access.address(), access.credentials(), access.tls(), proxy);
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the address of the API server is " + ErrorText.of(e), e);
+        }
     }
 
     /** Sends a request. After a 401, it is repeated once if the kubeconfig has changed. */
@@ -89,7 +94,7 @@ final class ReloadingApiClient implements AutoCloseable {
             }
             problem = null;
         } catch (IOException | IllegalArgumentException e) {
-            problem = String.valueOf(e.getMessage());
+            problem = ErrorText.of(e);
         }
         return api;
     }

@@ -1,5 +1,6 @@
 package io.headgate.kubernetes.control;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.ConfigOverlay;
 import io.headgate.configuration.ConfigReloader;
 import io.headgate.configuration.DynamicEndpoints;
@@ -150,7 +151,7 @@ public final class ClusterController implements ConfigOverlay {
             try {
                 configuration.refill();
             } catch (IOException e) {
-                rejected(String.valueOf(e.getMessage()));
+                rejected(ErrorText.of(e));
             }
         }
         if (!isRejected && !unpublished.isEmpty()) {

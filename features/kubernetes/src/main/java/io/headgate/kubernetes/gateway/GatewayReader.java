@@ -1,5 +1,6 @@
 package io.headgate.kubernetes.gateway;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.model.ClientAuthConfig;
 import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.configuration.model.HostPattern;
@@ -41,7 +42,7 @@ final class GatewayReader {
                     List.of(),
                     Map.of(),
                     /* backendCertificate= */ null,
-                    StatusCondition.notAccepted("Invalid", "Could not translate the Gateway: " + e),
+                    StatusCondition.notAccepted("Invalid", "Could not translate the Gateway: " + ErrorText.of(e)),
                     StatusCondition.IS_RESOLVED);
         }
     }

@@ -1,5 +1,6 @@
 package io.headgate.kubernetes.gateway;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.model.ActionConfig;
 import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.configuration.model.ListenerConfig.Share;
@@ -16,7 +17,6 @@ import io.headgate.kubernetes.values.InvalidObjectException;
 import io.headgate.kubernetes.values.ObjectValues;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -39,8 +39,7 @@ final class Layer4Rules {
         try {
             return new Layer4Rules(view, backends, route).translate();
         } catch (RuntimeException e) { // no route may stop the translation of the others
-            var refusal =
-                    StatusCondition.notAccepted("UnsupportedValue", Objects.toString(e.getMessage(), e.toString()));
+            var refusal = StatusCondition.notAccepted("UnsupportedValue", ErrorText.of(e));
             return new RouteRules(
                     List.of(),
                     List.of(),

@@ -1,5 +1,6 @@
 package io.headgate.kubernetes.ingress;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.model.ActionConfig;
 import io.headgate.configuration.model.AuthenticatorConfig;
 import io.headgate.configuration.model.MatchConfig.PathMatch;
@@ -241,7 +242,7 @@ final class HostRouteBuilder {
             return routes;
         } catch (RuntimeException e) {
             // An invalid canary must not affect its main Ingress.
-            reportUnused(canary, String.valueOf(e.getMessage()));
+            reportUnused(canary, ErrorText.of(e));
             return List.of(main);
         }
     }

@@ -1,5 +1,6 @@
 package io.headgate.kubernetes.ingress;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.model.ActionConfig;
 import io.headgate.configuration.model.HostPattern;
 import io.headgate.configuration.model.MatchConfig.PathMatch;
@@ -65,7 +66,7 @@ final class PathRouteBuilder {
                 return routes;
             } catch (RuntimeException e) {
                 // Whatever the content of one Ingress causes must not stop the translation of the others.
-                notices.add(ingress, Reason.INVALID_INGRESS, e.getMessage() + ". All paths return 503.");
+                notices.add(ingress, Reason.INVALID_INGRESS, ErrorText.of(e) + ". All paths return 503.");
             }
         }
         return routes(rules, (_, blocked) -> blocked);

@@ -4,6 +4,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.headgate.admin.AdminServer;
 import io.headgate.base.AddressText;
+import io.headgate.base.ErrorText;
 import io.headgate.base.task.TaskSupervisor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -25,7 +26,7 @@ final class ProbeServer implements AutoCloseable {
             server = HttpServer.create(address, /* backlog= */ 0);
         } catch (IOException e) {
             throw new IOException(
-                    "--probe-port: " + AddressText.of(address) + ": " + e.getMessage() + ". Use a free port.", e);
+                    "--probe-port: " + AddressText.of(address) + ": " + ErrorText.of(e) + ". Use a free port.", e);
         }
         server.createContext("/", this::handle);
         server.setExecutor(tasks.executor("kubernetes-probes"));

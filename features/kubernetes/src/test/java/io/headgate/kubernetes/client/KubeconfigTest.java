@@ -162,6 +162,16 @@ final class KubeconfigTest {
     }
 
     @Test
+    void aMalformedServerIsAnOrdinaryError() throws IOException {
+        Path config = config(1);
+        Files.writeString(config, Files.readString(config).replace("server: https", "server: ftp"));
+
+        assertThatIOException()
+                .isThrownBy(() -> KubernetesClient.of(Kubeconfig.read(config, null, ANY)))
+                .withMessageStartingWith("the address of the API server is \"ftp:");
+    }
+
+    @Test
     void aSyntaxErrorDoesNotQuoteTheFile() throws IOException {
         Path config = Files.writeString(folder.resolve("config"), "token: \"s3cret");
         assertThatIOException()

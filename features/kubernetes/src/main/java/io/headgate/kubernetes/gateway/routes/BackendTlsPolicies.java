@@ -1,5 +1,6 @@
 package io.headgate.kubernetes.gateway.routes;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.kubernetes.backend.PoolOptions;
 import io.headgate.kubernetes.backend.SecretResolution;
@@ -116,8 +117,7 @@ public final class BackendTlsPolicies {
         try {
             return read(view, policy.namespace(), SpecField.of(policy).field("validation"));
         } catch (InvalidObjectException e) {
-            return new Validation(
-                    /* tls= */ null, rejected("Invalid", String.valueOf(e.getMessage())), RouteCondition.ALL_RESOLVED);
+            return new Validation(/* tls= */ null, rejected("Invalid", ErrorText.of(e)), RouteCondition.ALL_RESOLVED);
         }
     }
 

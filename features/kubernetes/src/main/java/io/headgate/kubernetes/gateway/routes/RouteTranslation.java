@@ -1,5 +1,6 @@
 package io.headgate.kubernetes.gateway.routes;
 
+import io.headgate.base.ErrorText;
 import io.headgate.configuration.model.MatchConfig;
 import io.headgate.configuration.model.RouteConfig;
 import io.headgate.kubernetes.backend.BackendPool;
@@ -205,7 +206,7 @@ final class RouteTranslation {
                 rule,
                 cause instanceof InvalidObjectException
                         ? String.valueOf(cause.getMessage())
-                        : "spec.rules[" + rule + "]: " + ObjectValues.shown(cause.toString()));
+                        : "spec.rules[" + rule + "]: " + ObjectValues.shown(ErrorText.of(cause)));
     }
 
     private TranslatedRoute result(int ruleCount) {
