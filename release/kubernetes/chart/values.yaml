@@ -60,6 +60,8 @@ gateway:
 config:
   admin: {bind: "127.0.0.1:9901"}
   # access-log: {path: "-"}
+  # With tracing: {}, the OTEL_* variables in extraEnv name the collector.
+  # tracing: {endpoint: "http://otel-collector.monitoring:4318", sample: 1%}
 
 # Required if config sets announce, drain or tunnel-drain. The default, 45, covers their defaults.
 terminationGracePeriodSeconds: null

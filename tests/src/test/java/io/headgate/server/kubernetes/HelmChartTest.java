@@ -86,6 +86,14 @@ final class HelmChartTest {
     }
 
     @Test
+    void tracingNeedsOnlyItsKeyAndTheStandardVariables() throws IOException {
+        assertThat(HelmChart.render(
+                        "--set-json=config.tracing={}",
+                        "--set=extraEnv[0].name=OTEL_EXPORTER_OTLP_ENDPOINT,extraEnv[0].value=http://otel:4318"))
+                .contains("tracing: {}", "name: OTEL_EXPORTER_OTLP_ENDPOINT");
+    }
+
+    @Test
     void theConfigurationFileIsOptional() throws IOException {
         assertThat(HelmChart.render("--set=config=null")).doesNotContain("/etc/headgate", "kind: ConfigMap");
     }

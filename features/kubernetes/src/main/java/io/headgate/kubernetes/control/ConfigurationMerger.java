@@ -9,6 +9,7 @@ import io.headgate.configuration.model.NamedObjects;
 import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.model.PoolConfig;
 import io.headgate.configuration.read.BoundAddresses;
+import io.headgate.configuration.tracing.TracingConfig;
 import io.headgate.kubernetes.backend.BackendPool;
 import io.headgate.kubernetes.translation.ClusterTranslation;
 import io.headgate.kubernetes.translation.ClusterTranslator;
@@ -29,7 +30,14 @@ final class ConfigurationMerger {
     static ClusterTranslator.Declared declared(Configuration base) {
         Set<String> issuers = new HashSet<>(IssuerConfig.BUILT_IN_NAMES);
         issuers.addAll(names(base.all(ObjectKind.ISSUERS), IssuerConfig::name));
-        return new ClusterTranslator.Declared(names(base.all(ObjectKind.LIMITS), NamedLimit::name), issuers);
+        TracingConfig tracing = base.tracing();
+        return new ClusterTranslator.Declared(
+                names(base.all(ObjectKind.LIMITS), NamedLimit::name),
+                issuers,
+                tracing == null
+                        ? null
+                        : new ClusterTranslator.OperatorTracing(
+                                tracing.isOptIn(), tracing.incoming() == TracingConfig.Incoming.RESTART));
     }
 
     /** Returns the parts of {@code cluster} that cannot be added to {@code base}, each with the reason. */

@@ -7,6 +7,7 @@ import io.headgate.configuration.model.MatchConfig.PathMatch;
 import io.headgate.configuration.model.MatchConfig.TextMatch;
 import io.headgate.configuration.model.RedirectConfig;
 import io.headgate.configuration.model.RouteConfig;
+import io.headgate.configuration.tracing.RouteTracingConfig;
 import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.kubernetes.values.RouteBuilder;
 import io.headgate.proxy.template.Template;
@@ -37,10 +38,13 @@ final class IngressRoutes {
 
     /** ingress-nginx serves this for the health checks of load balancers, which send no host of an Ingress. */
     static final RouteConfig HEALTH = route(
-            IngressListeners.POSITION,
-            "ingress.healthz",
-            match(new PathMatch.Exact("/healthz")),
-            RouteBuilder.respond(200));
+                    IngressListeners.POSITION,
+                    "ingress.healthz",
+                    match(new PathMatch.Exact("/healthz")),
+                    RouteBuilder.respond(200))
+            .toBuilder()
+            .tracing(RouteTracingConfig.OFF)
+            .build();
 
     private IngressRoutes() {}
 

@@ -54,7 +54,7 @@ public final class IngressTranslator implements ClusterTranslator {
     public ClusterTranslation translate(ClusterView cluster, Declared declared) {
         var notices = new IngressNotices();
         NginxDefaults defaults = defaultsCache.get(cluster, settings, view -> new NginxDefaults(view, settings));
-        notices.addAll(defaults.notices());
+        notices.addAll(defaults.notices(declared));
         List<ParsedIngress> ingresses = parse(cluster, declared, defaults);
         ingresses.forEach(ingress -> notices.addAll(ingress.notices()));
         List<MergedHost> hosts = new ArrayList<>();

@@ -109,7 +109,7 @@ public record IngressReview(
                 Collections.unmodifiableMap(notices),
                 view.assumed(),
                 NginxDifferences.ofAll(options, defaults),
-                defaults.notices(),
+                defaults.notices(Declared.NONE),
                 List.copyOf(byClass.keySet()));
     }
 
@@ -152,7 +152,10 @@ public record IngressReview(
 
     /** Assumes that the operator declares the limits and issuers that the Ingresses name. */
     private static Declared declared(List<ClusterObject> ingresses) {
-        return new Declared(names(ingresses, IngressAnnotations.LIMITS), names(ingresses, IngressAnnotations.ISSUER));
+        return new Declared(
+                names(ingresses, IngressAnnotations.LIMITS),
+                names(ingresses, IngressAnnotations.ISSUER),
+                /* tracing= */ null);
     }
 
     private static Set<String> names(List<ClusterObject> ingresses, String annotation) {

@@ -2,6 +2,7 @@ package io.headgate.kubernetes.translation;
 
 import io.headgate.kubernetes.cluster.ClusterView;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Translates one API of a cluster, such as Ingress. Sans-I/O and deterministic; confined to one thread. */
 public interface ClusterTranslator {
@@ -13,8 +14,23 @@ public interface ClusterTranslator {
      */
     ClusterTranslation translate(ClusterView cluster, Declared declared);
 
-    /** The names in the operator's configuration. */
-    record Declared(Set<String> limits, Set<String> issuers) {
-        public static final Declared NONE = new Declared(Set.of(), Set.of());
+    /**
+     * The parts of the operator's configuration that annotations depend on.
+     *
+     * @param tracing null if the operator has not enabled it
+     */
+    record Declared(
+            Set<String> limits,
+            Set<String> issuers,
+            @Nullable OperatorTracing tracing) {
+        public static final Declared NONE = new Declared(Set.of(), Set.of(), /* tracing= */ null);
     }
+
+    /**
+     * The operator's policy for tracing.
+     *
+     * @param isOptIn whether only the routes that ask for it are traced
+     * @param restarts whether the trace context of every client is ignored
+     */
+    record OperatorTracing(boolean isOptIn, boolean restarts) {}
 }

@@ -245,7 +245,7 @@ class IngressTlsTest {
         cluster.apply(ingress("a/web").annotation("headgate.io/issuer", "local").prefix(SHOP, "/", "web"));
         assertThat(cluster.get(SHOP, "/")).as("with an unknown issuer").doesNotStartWith("308");
 
-        cluster.bed().declare(new ClusterTranslator.Declared(Set.of(), Set.of("local")));
+        cluster.bed().declare(new ClusterTranslator.Declared(Set.of(), Set.of("local"), /* tracing= */ null));
         assertThat(cluster.bed().translation().hosts().getFirst().issuer()).isEqualTo("local");
         assertThat(cluster.get(SHOP, "/")).isEqualTo("308 https://shop.test/");
     }

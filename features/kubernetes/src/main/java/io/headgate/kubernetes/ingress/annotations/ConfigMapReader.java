@@ -74,7 +74,7 @@ final class ConfigMapReader {
     }
 
     /** Reads a key whose invalid value is reported and replaced by {@code fallback}. */
-    <T> T read(String key, T fallback, Function<AnnotationValue, T> conversion) {
+    <T extends @Nullable Object> T read(String key, T fallback, Function<AnnotationValue, T> conversion) {
         return convert(key, fallback, conversion, this::warn);
     }
 
@@ -87,7 +87,7 @@ final class ConfigMapReader {
         return read(key, fallback, AnnotationValue::flag);
     }
 
-    private <T> T convert(
+    private <T extends @Nullable Object> T convert(
             String key,
             T fallback,
             Function<AnnotationValue, T> conversion,
@@ -147,8 +147,12 @@ final class ConfigMapReader {
     }
 
     private void report(Severity severity, String message) {
-        String reason = severity == Severity.IGNORED ? "IgnoredSetting" : "InvalidSetting";
-        notices.add(new ObjectNotice(id, severity, reason, message));
+        notices.add(notice(id, severity, message));
+    }
+
+    static ObjectNotice notice(ObjectId configMap, Severity severity, String message) {
+        return new ObjectNotice(
+                configMap, severity, severity == Severity.IGNORED ? "IgnoredSetting" : "InvalidSetting", message);
     }
 
     List<InvalidObjectException> blocking() {

@@ -32,10 +32,16 @@ import io.headgate.configuration.model.HeaderEditsConfig.Field;
 import io.headgate.configuration.model.HeadersConfig;
 import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.kubernetes.cluster.ClusterView;
+import io.headgate.kubernetes.cluster.ObjectId;
+import io.headgate.kubernetes.cluster.ObjectKey;
+import io.headgate.kubernetes.cluster.ResourceKind;
 import io.headgate.kubernetes.settings.ControllerSettings;
+import io.headgate.kubernetes.translation.ClusterTranslator.Declared;
 import io.headgate.kubernetes.translation.ObjectNotice;
+import io.headgate.kubernetes.translation.ObjectNotice.Severity;
 import io.headgate.kubernetes.values.InvalidObjectException;
 import io.headgate.proxy.template.Template;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -86,7 +92,7 @@ public final class NginxDefaults {
             AUTH_URL);
 
     private final boolean isNginxCompatible;
-    private final boolean hasConfigMap;
+
     private final Map<NginxAnnotation, AnnotationValue> annotations;
     private final Map<NginxAnnotation, AnnotationValue> globalAuth;
     private final List<CidrBlock> blockedNetworks;
@@ -107,11 +113,13 @@ public final class NginxDefaults {
     private final @Nullable InvalidObjectException clientAddressProblem;
     private final List<InvalidObjectException> blocking;
     private final List<ObjectNotice> notices;
+    private final TracingAnnotations tracing;
+    private final @Nullable ObjectKey configMap;
 
     public NginxDefaults(ClusterView view, ControllerSettings settings) {
         isNginxCompatible = settings.ingresses().isNginxCompatible();
-        hasConfigMap = settings.ingresses().nginxConfigMap() != null;
-        var keys = new ConfigMapReader(view, settings.ingresses().nginxConfigMap());
+        configMap = settings.ingresses().nginxConfigMap();
+        var keys = new ConfigMapReader(view, configMap);
         annotations = take(keys, "", INHERITED);
         globalAuth = take(keys, "global-", GLOBAL_AUTH);
         blockedNetworks = keys.enforce("block-cidrs", List.of(), AnnotationValue::networks);
@@ -135,6 +143,7 @@ public final class NginxDefaults {
         } else if (clientAddressProblem != null) {
             keys.warn(clientAddressProblem);
         }
+        tracing = TracingAnnotations.read(keys);
         keys.reportUnread();
         blocking = keys.blocking();
         notices = keys.notices();
@@ -300,8 +309,15 @@ public final class NginxDefaults {
     }
 
     /** Returns the findings about the ConfigMap. */
-    public List<ObjectNotice> notices() {
-        return notices;
+    public List<ObjectNotice> notices(Declared declared) {
+        List<ObjectNotice> all = new ArrayList<>(notices);
+        if (configMap != null) {
+            var id = new ObjectId(ResourceKind.CONFIG_MAP, configMap);
+            tracing.ineffective(declared.tracing(), /* isTraced= */ true)
+                    .forEach((key, reason) ->
+                            all.add(ConfigMapReader.notice(id, Severity.IGNORED, key.shortName() + ": " + reason)));
+        }
+        return all;
     }
 
     /** Returns whether the ConfigMap names an authentication service that is reached over TLS. */
@@ -311,7 +327,11 @@ public final class NginxDefaults {
     }
 
     boolean hasConfigMap() {
-        return hasConfigMap;
+        return configMap != null;
+    }
+
+    TracingAnnotations tracing() {
+        return tracing;
     }
 
     Map<NginxAnnotation, AnnotationValue> annotations() {

@@ -12,6 +12,7 @@ import io.headgate.configuration.model.HeaderEditsConfig.Field;
 import io.headgate.configuration.model.PathRewriteConfig;
 import io.headgate.configuration.model.RedirectConfig;
 import io.headgate.configuration.model.RouteConfig;
+import io.headgate.configuration.tracing.RouteTracingConfig;
 import io.headgate.kubernetes.backend.ServiceBackends;
 import io.headgate.kubernetes.cluster.ClusterView;
 import io.headgate.kubernetes.ingress.annotations.RewriteAnnotations.Target;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * The annotations that apply to each route of an Ingress.
  *
  * @param redirect replaces the backends; null for none
+ * @param tracing null for the operator's settings
  * @param snippet the directives that ingress-nginx would add to the location of each path
  */
 record RouteAnnotations(
@@ -33,6 +35,7 @@ record RouteAnnotations(
         @Nullable CorsPolicy cors,
         AccessAnnotations access,
         LimitAnnotations limits,
+        @Nullable RouteTracingConfig tracing,
         HeaderSnippet snippet) {
     /** ingress-nginx sends these besides the usual forwarding headers, so backends trust their values. */
     private static final List<Field> CLIENT_HEADERS = List.of(
@@ -57,6 +60,7 @@ record RouteAnnotations(
                 CorsAnnotations.read(reader),
                 access,
                 LimitAnnotations.read(reader, declared),
+                TracingAnnotations.read(reader, declared.tracing()),
                 // ingress-nginx passes on the cookies of the authentication service with add_header.
                 access.external() == null ? snippet : snippet.withOwnAddHeader());
     }
@@ -84,7 +88,7 @@ record RouteAnnotations(
     }
 
     RouteConfig apply(RouteConfig route, String host, String path) {
-        var editor = new RouteEditor(route).filter(cors);
+        var editor = new RouteEditor(route.toBuilder().tracing(tracing).build()).filter(cors);
         // nginx redirects before it checks access and limits.
         if (redirect != null) {
             return editor.action(new ActionConfig.RedirectTo(redirect)).build();

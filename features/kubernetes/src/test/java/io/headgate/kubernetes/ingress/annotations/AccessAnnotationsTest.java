@@ -205,7 +205,7 @@ final class AccessAnnotationsTest {
                 cluster,
                 cluster.all(ResourceKind.INGRESS).getFirst(),
                 TranslationTestbed.SETTINGS,
-                new Declared(Set.of("api"), Set.of()),
+                new Declared(Set.of("api"), Set.of(), /* tracing= */ null),
                 new NginxDefaults(cluster, TranslationTestbed.SETTINGS),
                 List.of());
         RouteConfig route = new RouteBuilder(SourcePosition.wholeFile("test"), "route")
