@@ -121,7 +121,7 @@ final class AuthAttempt {
 
     /** Returns the cause of a decision. An authenticator that is unavailable has it as its problem. */
     private static String cause(Authenticator authenticator, AuthDecision decision) {
-        LocalResponse response = decision.rejection();
+        LocalResponse response = AuthDecision.responseOf(decision);
         String cause = response.detail();
         if (cause == null && decision instanceof AuthDecision.Fail) {
             cause = Objects.requireNonNullElse(authenticator.problem(), "its provider has not responded");

@@ -87,12 +87,12 @@ final class AuthFilter implements HttpFilter {
         if (denial != null) {
             denials.publish(denial.authenticator(), denial.kind(), () -> denial.describe(name));
         }
-        return respond(obstacle.rejection().withDetail(attempt.explain(obstacle)), edits);
+        return respond(AuthDecision.responseOf(obstacle).withDetail(attempt.explain(obstacle)), edits);
     }
 
     /** Responds to a request for an authenticator's own path, such as its callback. */
     private static FilterResult respond(Authenticator authenticator, AuthDecision decision) {
-        LocalResponse response = decision.rejection();
+        LocalResponse response = AuthDecision.responseOf(decision);
         String problem = response.status() >= 500 && response.detail() == null ? authenticator.problem() : null;
         return respond(problem == null ? response : response.withDetail(problem), HeaderEdits.NONE);
     }

@@ -57,6 +57,7 @@ class RequestTailTest {
 
     private void apply() throws IOException {
         node.apply("""
+            sites: { east: { addresses: ["192.0.2.10"] } }
             listeners: { web: { bind: "127.0.0.1:1" } }
             authenticators:
               api: { jwt: { issuer: shop, audience: [api], secret-file: "%3$s" } }
@@ -84,7 +85,7 @@ class RequestTailTest {
             pools:
               app: { endpoints: ["127.0.0.1:%1$d"] }
               down: { ejection: off, endpoints: ["%2$s"] }
-              flaky: { policy: round-robin, ejection: off, endpoints: ["%2$s", "127.0.0.1:%1$d"] }
+              flaky: { policy: round-robin, ejection: off, endpoints: { east: ["%2$s", "127.0.0.1:%1$d"] } }
             """.formatted(backend.port(), dead, directory.resolve("secret")), RunningNode.ANY_PORT);
     }
 
@@ -184,8 +185,8 @@ class RequestTailTest {
             assertThat(request.phaseMillis()).containsKeys("connect", "wait", "response");
             assertThat(request.steps())
                     .extracting(TailedRequest.Step::description)
-                    .anyMatch(step -> step.startsWith("attempt 1: " + dead + " failed: connect"))
-                    .contains("attempt 2: 127.0.0.1:" + backend.port() + " returned 200");
+                    .anyMatch(step -> step.startsWith("attempt 1: east/" + dead + " failed: connect"))
+                    .contains("attempt 2: east/127.0.0.1:" + backend.port() + " returned 200");
             assertThat(request.phaseMillis().values().stream()
                             .mapToDouble(Double::doubleValue)
                             .sum())

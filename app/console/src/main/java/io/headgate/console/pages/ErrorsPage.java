@@ -72,9 +72,15 @@ final class ErrorsPage {
                                         .strip())
                                 .withNote(origin(row.text("client"), row.text("user_name"))))
                 .column("Status", row -> status(row.count("status"), row.text("reason"), row.text("detail")))
-                .column("Route", row -> Cell.of(row.text("route")).withNote(row.text("host")))
+                .column(
+                        "Route",
+                        row -> route(row.text("host"), row.text("route")).withNote(row.text("host")))
                 .column("Endpoint", ErrorsPage::endpointOf)
                 .number("Duration", row -> TrafficTables.latency(row.decimal("duration_millis")));
+    }
+
+    static Cell route(String host, String name) {
+        return name.isEmpty() ? Cell.UNKNOWN : Cell.of(name).linkedTo(Href.toRoute(host, name));
     }
 
     static String origin(String client, String user) {

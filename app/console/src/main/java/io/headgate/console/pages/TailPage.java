@@ -152,7 +152,10 @@ final class TailPage {
                                         .with("list", update.last()))
                                 .withNote(ErrorsPage.origin(row.request.client(), text(row.request.user()))))
                 .column("Status", row -> status(row.request))
-                .column("Route", row -> Cell.of(text(row.request.route())).withNote(destination(row.request)))
+                .column(
+                        "Route",
+                        row -> ErrorsPage.route(text(row.request.host()), text(row.request.route()))
+                                .withNote(destination(row.request)))
                 .number(
                         "Duration",
                         row -> Cell.of(Formats.millis(row.request.durationMillis()))
@@ -217,7 +220,7 @@ final class TailPage {
                 .add("Client", Cell.code(request.client()))
                 .add("User", Cell.of(text(request.user())))
                 .add("Host", host == null ? Cell.UNKNOWN : Cell.of(host).linkedTo(Href.to("host", host)))
-                .add("Route", Cell.of(text(request.route())))
+                .add("Route", ErrorsPage.route(text(host), text(request.route())))
                 .add("Pool", pool == null ? Cell.UNKNOWN : Cell.of(pool).linkedTo(Href.to("pool", pool)))
                 .add(
                         "Endpoint",

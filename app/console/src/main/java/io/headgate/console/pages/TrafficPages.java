@@ -39,7 +39,7 @@ final class TrafficPages {
         return new Tabs("Traffic views")
                 .add("Routing", Href.to("traffic"), page.equals("traffic"))
                 .add("Recent errors", Href.to("errors"), page.equals("errors"))
-                .add("Live requests", Href.to("tail"), page.equals("tail"))
+                .add("Live requests", Href.to("tail"), page.equals("tail") || page.equals("paused"))
                 .add("Explain", Href.to("explain"), page.equals("explain"));
     }
 

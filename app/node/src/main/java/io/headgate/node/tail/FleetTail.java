@@ -29,7 +29,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,14 +47,22 @@ final class FleetTail {
     private final Consumer<@Nullable RequestWatcher> proxy;
     private final @Nullable PeerQueryClient peers;
     private final EventLog events;
+    private final Supplier<CompletionStage<List<String>>> lostNodes;
     private final TailSessions sessions = new TailSessions();
     private final TailCaptures captures;
 
     /**
      * @param proxy receives the watcher of the proxy's requests, or null to remove it
      * @param peers null on a standalone node
+     * @param lostNodes starts to read the names of the lost nodes, which fails while the store is down
      */
-    FleetTail(String self, Consumer<@Nullable RequestWatcher> proxy, @Nullable PeerQueryClient peers, EventLog events) {
+    FleetTail(
+            String self,
+            Consumer<@Nullable RequestWatcher> proxy,
+            @Nullable PeerQueryClient peers,
+            Supplier<CompletionStage<List<String>>> lostNodes,
+            EventLog events) {
+        this.lostNodes = lostNodes;
         this.self = self;
         this.proxy = proxy;
         this.peers = peers;
@@ -108,8 +118,15 @@ final class FleetTail {
                         List.of()));
         if (session.renew(Instant.now(), nowNanos)) {
             audit(session, "started");
+            if (!key.filter().containsKey("node")) {
+                var _ = lostNodes.get().thenAccept(lost -> noteLost(session, lost));
+            }
         }
         return session;
+    }
+
+    private synchronized void noteLost(TailSession session, List<String> lost) {
+        session.noteLost(lost);
     }
 
     /** @param only the one node to poll; null for all */

@@ -8,13 +8,19 @@ import io.headgate.component.NodeComponent;
 import io.headgate.component.NodeContext;
 import io.headgate.component.StatusRows;
 import io.headgate.configuration.model.AdminRole;
+import io.headgate.fleet.membership.NodeRegistry;
 import io.headgate.node.status.TailRow;
 import io.headgate.node.tables.NodeTables;
+import io.headgate.store.Store;
 import io.headgate.systables.PeerDocument;
 import io.headgate.systables.SystemTableDefinition;
 import io.headgate.systables.tail.TailLimits;
 import io.headgate.systables.tail.TailUpdate;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the request tail, which it creates at the first poll. Thread-safe. */
@@ -33,11 +39,26 @@ public final class TailComponent implements NodeComponent {
     private synchronized FleetTail open() {
         FleetTail opened = tail;
         if (opened == null) {
-            opened =
-                    new FleetTail(tables.self(), context.proxy()::watchRequests, tables.peerClient(), context.events());
+            opened = new FleetTail(
+                    tables.self(), context.proxy()::watchRequests, tables.peerClient(), lostNodes(), context.events());
             tail = opened;
         }
         return opened;
+    }
+
+    /** Reads in the background, so that a tail never waits for the store. */
+    private Supplier<CompletionStage<List<String>>> lostNodes() {
+        Store store = tables.store();
+        if (store == null) {
+            return () -> CompletableFuture.completedFuture(List.of());
+        }
+        Executor reads = context.tasks().executor("tail-lost-nodes");
+        return () -> CompletableFuture.supplyAsync(
+                () -> NodeRegistry.absent(store).stream()
+                        .filter(entry -> entry.state() == NodeRegistry.State.LOST)
+                        .map(NodeRegistry.Entry::node)
+                        .toList(),
+                reads);
     }
 
     @Override

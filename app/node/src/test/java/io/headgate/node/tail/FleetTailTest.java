@@ -8,20 +8,24 @@ import io.headgate.node.status.TailRow;
 import io.headgate.proxy.trace.RequestWatcher;
 import io.headgate.systables.PeerDocument;
 import io.headgate.systables.tail.TailLimits;
+import io.headgate.systables.tail.TailUpdate;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class FleetTailTest {
     private final EventLog events = new EventLog(InstantSource.system());
     private @Nullable RequestWatcher watcher;
-    private final FleetTail tail = new FleetTail("a", next -> watcher = next, /* peers= */ null, events);
+    private final CompletableFuture<List<String>> lost = new CompletableFuture<>();
+    private final FleetTail tail = new FleetTail("a", next -> watcher = next, /* peers= */ null, () -> lost, events);
 
-    private void poll(Map<String, String> parameters) throws InterruptedException {
-        tail.poll(new Request(parameters, /* accept= */ null, "ada", AdminRole.ADMIN, "192.0.2.1", new byte[0]));
+    private TailUpdate poll(Map<String, String> parameters) throws InterruptedException {
+        return tail.poll(new Request(parameters, /* accept= */ null, "ada", AdminRole.ADMIN, "192.0.2.1", new byte[0]));
     }
 
     @Test
@@ -48,6 +52,15 @@ class FleetTailTest {
         poll(Map.of("id", "again"));
         poll(Map.of("id", "again", "last", "true"));
         assertThat(watcher).isNull();
+    }
+
+    @Test
+    void aTailDoesNotWaitForTheStoreAndNamesLostNodesOnceItResponds() throws Exception {
+        assertThat(poll(Map.of("id", "a")).missing()).isEmpty();
+        lost.complete(List.of("b"));
+        assertThat(poll(Map.of("id", "a")).missing())
+                .extracting(TailUpdate.MissingNode::node)
+                .containsExactly("b");
     }
 
     @Test

@@ -84,7 +84,7 @@ public final class ForwardAuthenticator implements Authenticator {
 
     private AuthDecision explained(AuthDecision rejection, String outcome) {
         LocalResponse response =
-                rejection.rejection().withDetail("the service in pool " + config.pool() + " " + outcome);
+                AuthDecision.responseOf(rejection).withDetail("the service in pool " + config.pool() + " " + outcome);
         return rejection instanceof AuthDecision.Deny deny
                 ? new AuthDecision.Deny(response, deny.hasCredentials())
                 : new AuthDecision.Fail(response);

@@ -60,8 +60,8 @@ public sealed interface AuthDecision {
      *
      * @throws IllegalStateException if the decision allows the request or is pending
      */
-    default LocalResponse rejection() {
-        return switch (this) {
+    static LocalResponse responseOf(AuthDecision decision) {
+        return switch (decision) {
             case Deny deny -> deny.response();
             case Fail fail -> fail.response();
             case Respond respond -> respond.response();

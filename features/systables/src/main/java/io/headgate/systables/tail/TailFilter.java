@@ -145,14 +145,18 @@ public final class TailFilter {
                         && (authority.length() == host.length() || authority.charAt(host.length()) == ':'));
     }
 
-    /** Includes earlier attempts, because a retry hides a failing endpoint. */
+    /** Includes earlier attempts, because a retry hides a failing endpoint. The site before an address is optional. */
     private static boolean hasTried(String label, RequestTrace request) {
         for (TraceStep step : request.steps()) {
             Pool.Endpoint tried = step.endpoint();
-            if (tried != null && label.equals(tried.label())) {
+            if (tried != null && (label.equals(tried.label()) || isAtSite(label, tried.label()))) {
                 return true;
             }
         }
         return false;
+    }
+
+    private static boolean isAtSite(String address, String label) {
+        return label.endsWith(address) && label.indexOf('/') == label.length() - address.length() - 1;
     }
 }

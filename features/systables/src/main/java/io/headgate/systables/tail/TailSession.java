@@ -44,6 +44,7 @@ public final class TailSession {
     private Instant since = Instant.EPOCH;
     private long matched;
     private long shown;
+    private boolean hasPolled;
     private List<String> nodes = List.of();
     private final SequencedMap<String, String> missing = new LinkedHashMap<>();
 
@@ -65,6 +66,7 @@ public final class TailSession {
         since = now;
         matched = 0;
         shown = 0;
+        hasPolled = false;
         nodes = List.of();
         missing.clear();
         gaps.clear();
@@ -98,7 +100,8 @@ public final class TailSession {
     }
 
     private void noteNodes(Map<String, CaptureBatch> batches, Instant now) {
-        boolean isFirstPoll = nodes.isEmpty() && missing.isEmpty();
+        boolean isFirstPoll = !hasPolled;
+        hasPolled = true;
         nodes.stream()
                 .filter(node -> !batches.containsKey(node))
                 .forEach(node -> missing.put(node, "it has stopped, or has lost its connection to the store"));
@@ -121,6 +124,13 @@ public final class TailSession {
                 noted.pollFirstEntry();
             }
         }
+    }
+
+    /** Notes nodes that the store lists as lost. Polls do not reach them, but they may still serve clients. */
+    public void noteLost(List<String> lost) {
+        lost.stream()
+                .filter(node -> !nodes.contains(node))
+                .forEach(node -> missing.putIfAbsent(node, "it has crashed, or has lost its connection to the store"));
     }
 
     /** Returns up to {@code limit} of the kept requests, the last of which has the number {@code until}. */
