@@ -335,6 +335,8 @@ class ConsoleBrowserTest {
                     "confirm?action=drain-site&site=east",
                     "limits",
                     "limit?name=logins",
+                    "limit?name=monthly",
+                    "authenticator?name=staff",
                     "autoscaling",
                     "scaling?name=storefront",
                     "certificates",

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Sends the requests that the console's script sends, with one session. Confined to one thread. */
-final class ConsoleClient implements AutoCloseable {
+public final class ConsoleClient implements AutoCloseable {
     private static final Pattern INPUT = Pattern.compile("<input type=\"hidden\" name=\"(\\w+)\" value=\"([^\"]*)\"");
     private static final Pattern LINK = Pattern.compile("href=\"\\./([^\"#]*)");
 
@@ -34,14 +34,14 @@ final class ConsoleClient implements AutoCloseable {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     /** A response. */
-    record Page(int status, String html, HttpHeaders headers) {
+    public record Page(int status, String html, HttpHeaders headers) {
         /** Returns what a user reads, with single spaces between elements. */
-        String text() {
+        public String text() {
             return unescape(html.replaceAll("<[^>]*>", " ").replaceAll("\\s+", " "));
         }
 
         /** Returns the links to other pages. */
-        List<String> links() {
+        public List<String> links() {
             return LINK.matcher(html)
                     .results()
                     .map(link -> unescape(link.group(1)))
@@ -66,11 +66,11 @@ final class ConsoleClient implements AutoCloseable {
         }
     }
 
-    ConsoleClient(int port) {
+    public ConsoleClient(int port) {
         origin = "http://127.0.0.1:" + port;
     }
 
-    ConsoleClient signIn(String token) throws IOException, InterruptedException {
+    public ConsoleClient signIn(String token) throws IOException, InterruptedException {
         Page response = send("sign-in", Map.of("token", token), headers());
         assertThat(response.status).as(response.html).isEqualTo(200);
         cookie = response.headers.firstValue("Set-Cookie").orElseThrow().split(";", 2)[0];
@@ -83,7 +83,7 @@ final class ConsoleClient implements AutoCloseable {
         return new HashMap<>(Map.of("Cookie", cookie, "Headgate-Console-Key", key, "Origin", origin));
     }
 
-    Page get(String page) throws IOException, InterruptedException {
+    public Page get(String page) throws IOException, InterruptedException {
         return send("view/" + page, /* form= */ null, headers());
     }
 

@@ -246,7 +246,12 @@ final class ConsoleFleet implements AutoCloseable {
                 listeners: [secure]
                 dns: { policy: nearest, map: world, sites: [east, west] }
                 routes: [{ probe: {} }]
-              intranet.example.com: { tls: local, listeners: [secure], routes: [{ pool: storefront }] }
+              intranet.example.com:
+                    tls: local
+                    listeners: [secure]
+                    access: { allow: [10.0.0.0/8] }
+                    routes: [{ name: wiki, pool: storefront, auth: staff, limits: [monthly] }]
+                authenticators: { staff: { forward: { pool: storefront } } }
             pools:
               storefront: { endpoints: { east: ["%1$s"], west: ["%2$s"] } }
               api:

@@ -105,6 +105,7 @@ class ConsolePagesTest {
         pages.put(
                 "query", admin.post("query", Map.of("query", "select '%1$s' as \"<img>\" -- %1$s".formatted(MARKUP))));
 
+        pages.put("usage", admin.post("usage", Map.of("name", "monthly", "key", "192.0.2.1")));
         assertThat(pages.keySet().stream().map(link -> link.replaceFirst("\\?.*", "")))
                 .containsAll(Stream.of(ConsolePage.values())
                         .map(ConsolePage::path)
@@ -268,6 +269,19 @@ class ConsolePagesTest {
 
         admin.perform(drain, "force", "true");
         admin.await("overview", "Pool spare has no available endpoint");
+        fleet.headgate("rollback", before);
+    }
+
+    @Test
+    void theConfirmationOfADrainOmitsTheWarningsOfOtherObjects() throws Exception {
+        String before = revision();
+        fleet.apply("pools: { unused: { endpoints: [\"127.0.0.1:9\"] } }", "add a pool");
+        Page edit = admin.post("confirm", admin.get("edit?name=limits/parallel").form("text", "drain: 7s"));
+        assertThat(edit.text()).contains("pools.unused");
+
+        assertThat(admin.get("confirm?action=drain-site&site=west").text())
+                .contains("drain: true")
+                .doesNotContain("pools.unused");
         fleet.headgate("rollback", before);
     }
 

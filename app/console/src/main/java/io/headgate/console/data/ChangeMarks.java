@@ -68,7 +68,8 @@ final class ChangeMarks {
                 "Revision " + revision.number() + ": " + what,
                 revision.message(),
                 revision.author(),
-                Href.to("revision").with("number", revision.number()));
+                Href.to("revision").with("number", revision.number()),
+                revision.objects());
     }
 
     private static ChangeMark ofReload(DataRow change, List<String> drains, @Nullable String file) {
@@ -86,7 +87,8 @@ final class ChangeMarks {
                 "Revision " + change.count("revision") + (what.isEmpty() ? "" : ": " + what),
                 detail,
                 file == null ? "" : "reload of " + file,
-                Href.to("events").with("q", "revision " + change.count("revision")));
+                Href.to("events").with("q", "revision " + change.count("revision")),
+                change.texts("objects"));
     }
 
     /** Marks the start, each stage and the end of rollouts and canaries, but not what a stage is waiting for. */

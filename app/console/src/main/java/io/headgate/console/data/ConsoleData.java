@@ -82,7 +82,7 @@ public final class ConsoleData {
                 all -> interval(FAST, all.size()),
                 System::nanoTime);
         marks = every(SLOW, "the changes", _ -> readMarks());
-        members = every(SLOW, "the store's members", _ -> StoreSurvey.read(store(), clock.instant()));
+        members = every(SLOW, "the store's members", previous -> StoreSurvey.read(store(), previous, clock.instant()));
         absentNodes = every(SLOW, "the list of lost nodes", _ -> NodeRegistry.absent(store().client()));
         history = every(FAST, "the configuration history", previous -> ConfigHistory.read(store().client(), previous));
         drills = every(FAST, "the drills", _ -> DrillActivity.read(store().client()));

@@ -30,8 +30,11 @@ final class FleetAttention {
         fleet.nodes().forEach(attention::checkNode);
         attention.reporters.forEach(attention::addReported);
         attention.checkSites(now);
-        attention.checkTraffic();
-        attention.checkCertificates(now);
+        attention.checkAuthenticators();
+        attention.items.addAll(TrafficAttention.of(fleet));
+        attention.items.addAll(LimitAttention.of(fleet.rows(), fleet.errors()));
+        attention.items.addAll(CertificateAttention.of(
+                fleet.rows().rows("certificates"), fleet.rows().rows("managed_certificates"), now));
         attention.checkControllers();
         attention.checkTasks();
         attention.items.addAll(TracingAttention.of(fleet));
@@ -100,7 +103,7 @@ final class FleetAttention {
                     "Certificates cannot be obtained",
                     status.text("issuance_problem"),
                     Href.to("certificates"),
-                    RunbookSection.CERTIFICATE);
+                    RunbookSection.CERTIFICATE_ORDER);
         }
         for (String problem : status.texts("kubernetes_problems")) {
             report(
@@ -119,15 +122,6 @@ final class FleetAttention {
                     problem,
                     Href.to("store"),
                     RunbookSection.SQL_SETTINGS);
-        }
-        for (String problem : status.texts("delivery_problems")) {
-            report(
-                    node,
-                    StatusLevel.WARNING,
-                    "Deliveries have a problem",
-                    problem,
-                    Href.to("deliveries"),
-                    RunbookSection.DELIVERY);
         }
     }
 
@@ -174,85 +168,30 @@ final class FleetAttention {
         }
     }
 
-    private void checkTraffic() {
-        for (PoolSummary pool : fleet.pools()) {
-            if (pool.level() == StatusLevel.BAD) {
-                boolean isInPanic = pool.nodes().sum("panic_workers") > 0;
-                bad(
-                        "Pool " + pool.name() + (isInPanic ? " is in panic mode" : " has no available endpoint"),
-                        pool.available() + " of " + pool.endpoints().size() + " endpoints are available",
-                        Href.to("pool", pool.name()),
-                        isInPanic ? RunbookSection.PANIC : RunbookSection.SERVER_ERRORS);
-            }
-        }
-        for (EndpointSummary endpoint : fleet.endpoints()) {
-            if (endpoint.level().compareTo(StatusLevel.WARNING) <= 0) {
-                items.add(new AttentionItem(
-                        endpoint.level(),
-                        "Endpoint " + endpoint.id() + " of pool " + endpoint.pool() + " is " + endpoint.state(),
-                        endpoint.reason(),
-                        Href.toEndpoint(endpoint.pool(), endpoint.id()),
-                        endpoint.level() == StatusLevel.BAD ? RunbookSection.ENDPOINT : RunbookSection.SERVER_ERRORS));
-            }
-        }
-        for (RowGroup route : RowGroup.of(fleet.errors().current(fleet.errors().all()), "host", "route")) {
-            if (route.rows().size() >= RecentErrors.THRESHOLD && route.first().has("route")) {
-                // The default name of a route contains its host.
-                String name =
-                        route.text("route") + (route.text("route").contains("[") ? "" : " of " + route.text("host"));
-                warn(
-                        "Route " + name + " returns server errors",
-                        RecentErrors.describe(route.rows()),
-                        Href.to("errors").with("q", route.text("route")),
-                        RunbookSection.SERVER_ERRORS);
-            }
-        }
+    private void checkAuthenticators() {
         for (RowGroup failing : groups("authenticators", row -> row.flag("has_problem"), "name")) {
+            String problem = AuthenticatorText.withoutSecrets(failing.text("problem"));
+            String state = problem.startsWith("cannot fetch") ? " cannot fetch its keys" : " has a problem";
             warn(
-                    "Authenticator " + failing.text("name") + " has a problem",
-                    failing.text("problem"),
-                    Href.to("events").with("q", "auth"),
+                    "Authenticator " + failing.text("name") + state,
+                    problem,
+                    Href.to("authenticator", failing.text("name")),
                     RunbookSection.AUTHENTICATOR);
-        }
-    }
-
-    private void checkCertificates(Instant now) {
-        Href page = Href.to("certificates");
-        for (RowGroup file :
-                groups("certificates", row -> row.hasPassed("due", now) && !row.has("machine_role"), "file")) {
-            boolean hasExpired = file.first().hasPassed("ends", now);
-            items.add(new AttentionItem(
-                    hasExpired ? StatusLevel.BAD : StatusLevel.WARNING,
-                    "Certificate " + file.text("file") + (hasExpired ? " has expired" : " expires soon"),
-                    "Used by " + file.text("use") + " on " + file.nodes(),
-                    page,
-                    RunbookSection.CERTIFICATE));
-        }
-        for (RowGroup node : groups("certificates", row -> row.flag("machine_is_renewal_failing"), "node")) {
-            boolean hasExpired = node.first().hasPassed("ends", now);
-            items.add(new AttentionItem(
-                    hasExpired ? StatusLevel.BAD : StatusLevel.WARNING,
-                    "The certificate of " + node.nodes() + (hasExpired ? " has expired" : " is not being renewed"),
-                    "The machine needs it to use the store",
-                    page,
-                    RunbookSection.MACHINE_CERTIFICATE));
-        }
-        Predicate<DataRow> isLate = row -> row.flag("is_overdue") || row.count("failures") > 0;
-        for (RowGroup name : groups("managed_certificates", isLate, "name")) {
-            items.add(new AttentionItem(
-                    name.first().flag("is_overdue") ? StatusLevel.BAD : StatusLevel.WARNING,
-                    "No new certificate could be obtained for " + name.text("name"),
-                    name.anyText("last_error"),
-                    page,
-                    RunbookSection.CERTIFICATE));
         }
     }
 
     /** One item for all of them, because one cause, such as a store outage, often fails several. */
     private void checkTasks() {
-        List<String> failing = groups("tasks", row -> row.flag("is_failing"), "name").stream()
-                .map(task -> task.text("name") + ": " + task.anyText("last_error"))
-                .toList();
+        // An authenticator reports the failures of its own task.
+        List<String> failing =
+                groups(
+                                "tasks",
+                                row -> row.flag("is_failing")
+                                        && !row.text("name").equals("jwks-refresh"),
+                                "name")
+                        .stream()
+                        .map(task -> task.text("name") + ": " + task.anyText("last_error"))
+                        .toList();
         if (!failing.isEmpty()) {
             warn("Background tasks fail", String.join("; ", failing), Href.to("events"), RunbookSection.TASK);
         }

@@ -37,6 +37,7 @@ public final class FleetSnapshot implements FleetData {
             "share_keys",
             "concurrency_limits",
             "quotas",
+            "top_quota_keys",
             "scaling",
             "scaling_changes",
             "certificates",

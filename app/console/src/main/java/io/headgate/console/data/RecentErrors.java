@@ -45,6 +45,11 @@ public final class RecentErrors {
         return byEndpoint.getOrDefault(List.of(pool, endpoint), List.of());
     }
 
+    /** Returns the rows of the last minute. */
+    List<DataRow> lastMinute() {
+        return all.stream().takeWhile(row -> time(row).isAfter(windowStart)).toList();
+    }
+
     /** Returns the server errors of the last minute among these rows. */
     List<DataRow> current(List<DataRow> rows) {
         return rows.isEmpty()

@@ -67,10 +67,19 @@ public record StoreSurvey(
         }
     }
 
-    /** Queries all members concurrently. Blocks. */
-    static StoreSurvey read(ConsoleSources.SharedStore shared, Instant now) throws IOException {
+    /** Queries all members concurrently. If none lists them, those of {@code previous} are unreachable. Blocks. */
+    static StoreSurvey read(ConsoleSources.SharedStore shared, @Nullable StoreSurvey previous, Instant now)
+            throws IOException {
         StoreConnectionSettings store = shared.members();
-        List<Member> members = list(store);
+        List<Member> members;
+        try {
+            members = list(store);
+        } catch (IOException e) {
+            if (previous == null) {
+                throw e;
+            }
+            return previous.withoutResponses(String.valueOf(e.getMessage()), now);
+        }
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<CompletableFuture<MemberStatus>> statuses = members.stream()
                     .map(member -> CompletableFuture.supplyAsync(() -> status(store, member), threads))
@@ -81,6 +90,23 @@ public record StoreSurvey(
                     .toList();
             return new StoreSurvey(all, backups(shared.client(), all), now);
         }
+    }
+
+    StoreSurvey withoutResponses(String problem, Instant now) {
+        return new StoreSurvey(
+                members.stream()
+                        .map(member -> new MemberStatus(member.name, member.url, /* status= */ null, problem))
+                        .toList(),
+                /* backups= */ null,
+                now);
+    }
+
+    /** Returns whether the members are in order, or so many are not that the store cannot work. */
+    public StatusLevel level() {
+        if (statuses().allMatch(status -> status.getLeader() == 0)) {
+            return StatusLevel.BAD;
+        }
+        return responding() < members.size() ? StatusLevel.WARNING : StatusLevel.GOOD;
     }
 
     private static @Nullable List<BackupRecord> backups(Store store, List<MemberStatus> members) {
@@ -169,7 +195,7 @@ public record StoreSurvey(
     public List<AttentionItem> attention() {
         Href page = Href.to("store");
         List<AttentionItem> items = new ArrayList<>();
-        if (statuses().allMatch(status -> status.getLeader() == 0)) {
+        if (level() == StatusLevel.BAD) {
             String detail = responding() + " of " + members.size() + " members respond. Nodes keep serving traffic.";
             items.add(new AttentionItem(
                     StatusLevel.BAD, "The store has no leader", detail, page, RunbookSection.NO_LEADER));

@@ -2,7 +2,6 @@ package io.headgate.console.pages;
 
 import io.headgate.admin.AdminRoute;
 import io.headgate.admin.AdminServer.Refused;
-import io.headgate.base.Json;
 import io.headgate.console.data.DataRow;
 import io.headgate.console.data.Href;
 import io.headgate.console.data.StatusLevel;
@@ -215,8 +214,7 @@ final class ActionPages {
     private static String body(PageRequest request, ConsoleAction action) {
         return switch (action) {
             case APPLY -> request.parameter("text");
-            case BAN, UNBAN ->
-                Json.line(Map.of("key", request.parameter("key").strip().lines().toList()));
+            case BAN, BAN_LISTED, UNBAN -> LimitPages.keyBody(request);
             default -> "";
         };
     }

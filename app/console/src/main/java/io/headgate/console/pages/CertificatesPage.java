@@ -1,5 +1,6 @@
 package io.headgate.console.pages;
 
+import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.console.data.DataRow;
 import io.headgate.console.data.FleetSnapshot;
 import io.headgate.console.data.RowGroup;
@@ -7,6 +8,7 @@ import io.headgate.console.data.StatusLevel;
 import io.headgate.console.view.Banner;
 import io.headgate.console.view.Cell;
 import io.headgate.console.view.DataTable;
+import io.headgate.console.view.Formats;
 import io.headgate.console.view.InputForm;
 import io.headgate.console.view.PageView;
 import java.time.Instant;
@@ -14,6 +16,9 @@ import java.util.List;
 
 /** Managed certificates and certificate files, the earliest expiry first. Stateless. */
 final class CertificatesPage {
+    /** Leaves room for the advice. */
+    private static final int MAX_ERROR_CHARS = 500;
+
     private CertificatesPage() {}
 
     static PageView render(PageRequest request) throws InterruptedException {
@@ -32,7 +37,7 @@ final class CertificatesPage {
                 .add(files(
                         request,
                         request.search(
-                                fleet.certificateFiles(), file -> file.first().searchText("file", "use"))));
+                                fleet.certificateFiles(), file -> file.first().searchText("file", "use", "names"))));
     }
 
     private static DataTable<RowGroup> managed(PageRequest request, List<RowGroup> names) {
@@ -40,13 +45,7 @@ final class CertificatesPage {
                 .paged(request.self(), "managed")
                 .keyedBy(name -> name.text("name"))
                 .column("Name", name -> Cell.of(name.text("name")))
-                .column(
-                        "State",
-                        name -> Cell.badge(level(name.first()), name.text("state"))
-                                .withNote(
-                                        name.first().count("failures") > 0
-                                                ? name.text("last_error") + " " + name.text("advice")
-                                                : ""))
+                .column("State", name -> managedState(name.first()))
                 .column("Issuer", name -> Cell.of(name.text("issuer")))
                 .column("Expires", name -> request.time(name.first().time("not_after")))
                 .column(
@@ -56,11 +55,18 @@ final class CertificatesPage {
                 .buttons(name -> ConsoleAction.RENEW.button(request, name.text("name")));
     }
 
+    /** Returns the state of a row of {@code managed_certificates}, with its error and the whole advice. */
+    static Cell managedState(DataRow name) {
+        String error = Formats.line(name.text("last_error"), MAX_ERROR_CHARS);
+        String note = error.isEmpty() ? "" : error + (error.endsWith(".") ? " " : ". ") + name.text("advice");
+        return Cell.badge(level(name), name.text("state")).withNote(note.strip());
+    }
+
     private static StatusLevel level(DataRow name) {
         return switch (name.text("state")) {
             case "failed", "revoked", "expired" -> StatusLevel.BAD;
             case "pending" -> StatusLevel.NEUTRAL;
-            default -> name.flag("is_overdue") || name.count("failures") > 0 ? StatusLevel.WARNING : StatusLevel.GOOD;
+            default -> name.flag("is_overdue") || name.has("last_error") ? StatusLevel.WARNING : StatusLevel.GOOD;
         };
     }
 
@@ -68,10 +74,29 @@ final class CertificatesPage {
         return new DataTable<>("Certificate files", files)
                 .paged(request.self(), "files")
                 .keyedBy(file -> file.text("file") + file.text("ends"))
-                .column("File", file -> Cell.code(file.text("file")))
-                .column("State", file -> state(file.first(), request.now()))
+                .column(
+                        "Names and file",
+                        file -> file.first().texts("names").isEmpty()
+                                ? Cell.code(file.text("file"))
+                                : Cell.of(ProblemCollector.listed(file.first().texts("names")))
+                                        .withNote(file.text("file")))
+                .column("State", file -> fileState(file.first(), request.now()))
                 .column("Used by", file -> Cell.of(user(file.first())).withNote("on " + file.nodes()))
-                .column("Expires", file -> request.time(file.first().time("ends")));
+                .column(
+                        "Expires",
+                        file -> request.time(file.first().time("ends")).withNote(firstToExpire(file.first())));
+    }
+
+    private static String firstToExpire(DataRow file) {
+        if (file.has("limiting_ca")) {
+            return "CA certificate " + file.text("limiting_ca");
+        }
+        return file.texts("names").isEmpty() ? "" : "leaf certificate";
+    }
+
+    /** Returns the state of a row of {@code certificates}, with the problem of its chain. */
+    static Cell fileState(DataRow file, Instant now) {
+        return state(file, now).withNote(Formats.sentence(file.text("problem")));
     }
 
     private static String user(DataRow file) {
@@ -80,7 +105,10 @@ final class CertificatesPage {
 
     private static Cell state(DataRow file, Instant now) {
         if (file.hasPassed("ends", now)) {
-            return Cell.badge(StatusLevel.BAD, "expired");
+            return Cell.badge(StatusLevel.BAD, file.has("limiting_ca") ? "intermediate expired" : "expired");
+        }
+        if (file.has("problem")) {
+            return Cell.badge(StatusLevel.WARNING, "chain problem");
         }
         if (file.flag("machine_is_renewal_failing")) {
             return Cell.badge(StatusLevel.WARNING, "renewal failing");

@@ -109,6 +109,13 @@ enum ConsoleAction {
             Field.required("key", "Key, with one line for each of its parts", "192.0.2.7")
                     .as(InputForm.Kind.LINES),
             Field.required("for", "Duration", "1h")),
+    BAN_LISTED(
+            "Ban",
+            "Ban key %s of limit %s",
+            "All nodes reject the key's requests until the ban ends.",
+            "/v1/limits/ban",
+            List.of("key", "limit"),
+            Field.required("for", "Duration", "1h")),
     UNBAN(
             "Lift",
             "Lift ban %s of limit %s",
@@ -240,7 +247,7 @@ enum ConsoleAction {
             case ROLL_BACK, APPLY -> Href.to("configuration");
             case PAUSE_ROLLOUT, PROMOTE_ROLLOUT, ABORT_ROLLOUT -> Href.to("rollout");
             case FREEZE_MAP, UNFREEZE_MAP, ROLL_BACK_MAP -> Href.to("steering", request.parameter("name"));
-            case BAN, UNBAN -> Href.to("limit", request.parameter("limit"));
+            case BAN, BAN_LISTED, UNBAN -> Href.to("limit", request.parameter("limit"));
             case SCALE, RELEASE, RESUME_SCALING -> Href.to("scaling", request.parameter("pool"));
             case RENEW -> Href.to("certificates");
             case PAUSE, RESUME, REPLAY, ACKNOWLEDGE_LOSS, RETRY, RETRY_ALL ->

@@ -26,6 +26,7 @@ public enum ConsolePage {
     TAIL(TRAFFIC, Mode.LIVE, TailPage::live),
     PAUSED(TRAFFIC, Mode.STATIC, TailPage::paused),
     REQUEST(TRAFFIC, Mode.STATIC, TailPage::request),
+    AUTHENTICATOR(TRAFFIC, Mode.LIVE, AuthenticatorPage::render),
     EXPLAIN(TRAFFIC, Mode.STATIC, ExplainPage::render),
     STEERING(Mode.LIVE, SteeringPage::render),
     CONFIGURATION(Mode.LIVE, ConfigurationPages::history),
@@ -38,6 +39,7 @@ public enum ConsolePage {
     PERFORM(CONFIGURATION, Mode.POST_ONLY, ActionPages::perform),
     LIMITS(Mode.LIVE, LimitPages::all),
     LIMIT(LIMITS, Mode.LIVE, LimitPages::limit),
+    USAGE(LIMITS, Mode.POST_ONLY, QuotaPages::usage),
     AUTOSCALING(Mode.LIVE, ScalingPages::all),
     SCALING(AUTOSCALING, Mode.LIVE, ScalingPages::target),
     CERTIFICATES(Mode.LIVE, CertificatesPage::render),
@@ -56,7 +58,7 @@ public enum ConsolePage {
         /** The script polls it. */
         LIVE,
         STATIC,
-        /** It has an effect, so it needs a POST and with that an {@code Origin}. */
+        /** It has an effect or takes a credential, so it needs a POST and with that an {@code Origin}. */
         POST_ONLY
     }
 

@@ -21,15 +21,23 @@ import io.headgate.console.view.Tabs;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /** Topics and subscriptions, with their backlogs, attempts and dead letters. Stateless. */
 final class DeliveryPages {
     private static final String ROWS = "25";
     private static final List<String> IMPAIRED = List.of("down", "slowed", "unresolved", "paused", "orphaned");
+
+    /** The beginning of a node's report of subscribers that are down. */
+    private static final String DOWN = "subscribers are down";
+
+    /** The overview lists this many of them one by one. */
+    private static final int MAX_DOWN = 3;
 
     private DeliveryPages() {}
 
@@ -37,12 +45,25 @@ final class DeliveryPages {
         return request.poll("the topics", "/v1/delivery/topics", Map.of());
     }
 
-    /** Returns an item for each topic with subscribers that are down, and for each with dead letters. */
+    /** Returns the problems that nodes report, the subscribers that are down, and the topics with dead letters. */
     static List<AttentionItem> attention(PageRequest request, FleetSnapshot fleet) throws InterruptedException {
         Configuration configuration = fleet.configuration();
         DataRow all =
                 configuration == null || configuration.delivery() == null ? null : request.optional(topics(request));
         List<AttentionItem> items = new ArrayList<>();
+        Set<String> problems = new LinkedHashSet<>();
+        fleet.rows().rows("nodes").forEach(node -> problems.addAll(node.texts("delivery_problems")));
+        List<AttentionItem> down =
+                problems.stream().anyMatch(problem -> problem.startsWith(DOWN)) ? subscribersDown(request) : List.of();
+        items.addAll(down);
+        problems.stream()
+                .filter(problem -> down.isEmpty() || down.size() == MAX_DOWN || !problem.startsWith(DOWN))
+                .forEach(problem -> items.add(new AttentionItem(
+                        StatusLevel.WARNING,
+                        "Deliveries have a problem",
+                        problem,
+                        Href.to("deliveries"),
+                        RunbookSection.DELIVERY)));
         for (DataRow topic : all == null ? List.<DataRow>of() : all.rows("topics")) {
             String name = topic.text("name");
             Href page = Href.to("deliveries").with("topic", name);
@@ -52,6 +73,24 @@ final class DeliveryPages {
             }
         }
         return items;
+    }
+
+    private static List<AttentionItem> subscribersDown(PageRequest request) throws InterruptedException {
+        DataRow page = request.optional(request.poll(
+                "the subscribers that are down",
+                "/v1/delivery/subscriptions",
+                Map.of("state", "down", "limit", Integer.toString(MAX_DOWN))));
+        return (page == null ? List.<DataRow>of() : page.rows("items"))
+                .stream()
+                        .map(row -> new AttentionItem(
+                                StatusLevel.WARNING,
+                                "Subscriber " + row.text("name") + " is down",
+                                row.text("target") + ": " + row.text("lastError") + ". Its backlog is "
+                                        + Formats.count(row.count("backlog"), "event") + " of topic "
+                                        + row.text("topic"),
+                                Href.to("subscription", row.text("name")),
+                                RunbookSection.SUBSCRIBER))
+                        .toList();
     }
 
     static PageView all(PageRequest request) throws InterruptedException {

@@ -1,9 +1,12 @@
 package io.headgate.console.pages;
 
+import io.headgate.base.Json;
+import io.headgate.configuration.model.RateLimitConfig;
 import io.headgate.console.data.CurrentTraffic;
 import io.headgate.console.data.DataRow;
 import io.headgate.console.data.FleetRows;
 import io.headgate.console.data.Href;
+import io.headgate.console.data.LimitedKey;
 import io.headgate.console.data.RowGroup;
 import io.headgate.console.data.StatusLevel;
 import io.headgate.console.view.Banner;
@@ -12,12 +15,13 @@ import io.headgate.console.view.Cell;
 import io.headgate.console.view.DataTable;
 import io.headgate.console.view.Formats;
 import io.headgate.console.view.PageView;
+import io.headgate.console.view.Tabs;
 import io.headgate.systables.TrafficKey;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** Rate limits with their keys, shares and bans; concurrency limits; quotas. Stateless. */
 final class LimitPages {
@@ -43,7 +47,7 @@ final class LimitPages {
                         .number("In flight", limit -> Cell.of(limit.sum("live")))
                         .number("Waiting", limit -> Cell.of(limit.sum("waiting"))),
                 table(request, "Quotas", rows, "quotas")
-                        .column("Limit", LimitPages::name)
+                        .column("Limit", limit -> name(limit).linkedTo(Href.to("limit", limit.text("name"))))
                         .column("Quota", limit -> Cell.of(limit.text("quota")))
                         .column("Key", limit -> Cell.of(limit.text("key")))
                         .column(
@@ -70,7 +74,7 @@ final class LimitPages {
         return Cell.of(limit.text("name")).withNote(limit.first().flag("shadow") ? "shadow mode: rejects nothing" : "");
     }
 
-    private static Cell rejected(RowGroup limit) {
+    static Cell rejected(RowGroup limit) {
         long refused = limit.sum("refused");
         return Cell.of(refused).withNote(refused == 0 ? "" : Formats.percent(refused, refused + limit.sum("admitted")));
     }
@@ -80,41 +84,80 @@ final class LimitPages {
         FleetRows rows = request.fleet().rows();
         List<DataRow> nodes = rows.where("limits", "name", name);
         if (nodes.isEmpty()) {
-            throw PageRequest.notFound("rate limit", name);
+            return QuotaPages.quota(request, rows, name);
         }
         var limit = new RowGroup(nodes);
+        // The plans of a limit have counters of their own, but share its definition and its bans.
+        String declared = name.split(String.valueOf(RateLimitConfig.PLAN_SEPARATOR), 2)[0];
+        DataRow bans = request.optional(request.poll("the bans", "/v1/limits/bans", Map.of("limit", declared)));
+        List<String> banIds = bans == null
+                ? List.of()
+                : bans.rows("bans").stream().map(ban -> ban.text("id")).toList();
         var view = new PageView("Limit " + name)
-                .buttons(ConsoleAction.BAN.button(request, name))
-                .buttons(ConfigurationPages.definition(request, "limits/" + name))
-                .add(Cards.facts()
+                .buttons(ConsoleAction.BAN.button(request, declared))
+                .buttons(ConfigurationPages.definition(request, "limits/" + declared));
+        addPlanTabs(view, rows, declared, name);
+        view.add(Cards.facts()
                         .add("Rate", Cell.of(limit.text("rate")))
                         .add("Burst", Cell.of(limit.first().count("burst")))
                         .add("Key", Cell.of(limit.text("key")))
                         .add("Admitted since start", Cell.of(limit.sum("admitted")))
                         .add("Rejected since start", rejected(limit)))
                 .add(RateCells.decisionCards(request.fleet().traffic().limit(name)))
+                .add(rejectedKeys(
+                                request,
+                                rows.where("top_keys", "limit_name", name),
+                                key -> banIds.stream().anyMatch(key::hasBan))
+                        .buttons(key -> key.fingerprint().isEmpty()
+                                ? List.of()
+                                : ConsoleAction.BAN_LISTED.button(request, key.fingerprint(), declared)))
                 .add(TrafficCharts.of(request, TrafficKey.limit(name)))
-                .add(rejectedKeys(request, rows.where("top_keys", "limit_name", name)))
                 .add(nodes(request, nodes))
                 .addUnlessEmpty(keyShares(request, rows.where("share_keys", "limit_name", name)));
-        DataRow bans = request.optional(request.poll("the bans", "/v1/limits/bans", Map.of("limit", name)));
-        return bans == null ? view : view.add(bans(request, name, bans));
+        return bans == null ? view : view.add(bans(request, declared, bans));
     }
 
-    private static DataTable<RowGroup> rejectedKeys(PageRequest request, List<DataRow> rows) {
-        List<RowGroup> keys = new ArrayList<>(RowGroup.of(rows, "key"));
-        keys.sort(Comparator.comparingLong(key -> -key.sum("refused")));
-        double most = keys.isEmpty() ? 1 : Math.max(1, keys.getFirst().sum("refused"));
-        return new DataTable<>("Busiest keys", keys)
+    private static void addPlanTabs(PageView view, FleetRows rows, String declared, String shown) {
+        String prefix = declared + RateLimitConfig.PLAN_SEPARATOR;
+        List<String> plans = rows.rows("limits").stream()
+                .map(row -> row.text("name"))
+                .filter(name -> name.startsWith(prefix))
+                .distinct()
+                .toList();
+        if (!plans.isEmpty()) {
+            var tabs = new Tabs("Plans").add("Without a plan", Href.to("limit", declared), shown.equals(declared));
+            plans.forEach(
+                    plan -> tabs.add(plan.substring(prefix.length()), Href.to("limit", plan), shown.equals(plan)));
+            view.add(tabs);
+        }
+    }
+
+    /** Returns the body of a request about the key in the parameter {@code key}, which has a line for each part. */
+    static String keyBody(PageRequest request) {
+        return Json.line(Map.of("key", request.parameter("key").strip().lines().toList()));
+    }
+
+    static DataTable<LimitedKey> rejectedKeys(PageRequest request, List<DataRow> rows, Predicate<LimitedKey> isBanned) {
+        List<LimitedKey> keys = LimitedKey.of(rows);
+        double most = (double)
+                Math.max(1, keys.stream().mapToLong(LimitedKey::refused).max().orElse(1));
+        return new DataTable<>("Rejected keys", keys)
                 .paged(request.self(), "keys", 10)
-                .keyedBy(key -> key.text("key"))
-                .hint("The keys with the most rejected requests. Values of headers and cookies are truncated,"
-                        + " and those that then look alike are added up.")
+                .keyedBy(key -> key.text() + key.fingerprint())
+                .hint("Values that may be credentials are truncated. The fingerprint identifies a key on all nodes.")
                 .ifEmpty("No request has been rejected.")
-                .column("Key", key -> Cell.code(key.text("key")))
+                .column("Key", key -> Cell.code(key.text()))
+                .column("Fingerprint", key -> Cell.code(key.fingerprint()))
+                .column("State", key -> isBanned.test(key) ? Cell.badge(StatusLevel.NEUTRAL, "banned") : keyState(key))
                 .column(
-                        "Rejected",
-                        key -> Cell.of(key.sum("refused")).withBar(0, key.sum("refused") / most, StatusLevel.WARNING));
+                        "Rejected since start",
+                        key -> Cell.of(key.refused()).withBar(0, key.refused() / most, StatusLevel.WARNING));
+    }
+
+    private static Cell keyState(LimitedKey key) {
+        return key.recent() == 0
+                ? Cell.UNKNOWN
+                : Cell.badge(StatusLevel.WARNING, "at its limit").withNote("rejected within the last minute");
     }
 
     private static DataTable<DataRow> nodes(PageRequest request, List<DataRow> nodes) {

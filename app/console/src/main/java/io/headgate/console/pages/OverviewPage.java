@@ -11,7 +11,9 @@ import io.headgate.console.data.FleetSnapshot;
 import io.headgate.console.data.FleetSnapshot.Availability;
 import io.headgate.console.data.Href;
 import io.headgate.console.data.NodeSummary;
+import io.headgate.console.data.PoolSummary;
 import io.headgate.console.data.Reading;
+import io.headgate.console.data.RevisionAttention;
 import io.headgate.console.data.RowGroup;
 import io.headgate.console.data.RunbookSection;
 import io.headgate.console.data.StatusLevel;
@@ -45,6 +47,10 @@ final class OverviewPage {
     /** Beyond these, problems have a common cause, and the lists of pools and endpoints show it better. */
     private static final int MAX_PROBLEMS = 200;
 
+    private static final double WARNING_ERROR_PERCENT = 1;
+    private static final double CRITICAL_ERROR_PERCENT = 5;
+    private static final int MIN_ERRORS = 3;
+
     private OverviewPage() {}
 
     static PageView render(PageRequest request) throws InterruptedException {
@@ -72,30 +78,56 @@ final class OverviewPage {
     }
 
     private static Cards figures(FleetSnapshot fleet, List<NodeRegistry.Entry> absent, @Nullable StoreSurvey store) {
-
         TrafficRates now = fleet.traffic().total();
-
         long nodes = fleet.nodes().size() + lost(absent).count();
         Availability endpoints = fleet.availability();
         Cards cards = Cards.figures()
                 .add("Requests", Cell.of(Formats.withUnit(now.rate(), "/s")).withNote("all routes"))
                 .add(
                         "Server errors",
-                        Cell.of(Formats.withUnit(now.errorPercent(), "%")).withNote("of responses"))
+                        Cell.of(Formats.withUnit(now.errorPercent(), "%")).withNote("of responses"),
+                        errorLevel(now))
                 .add(
                         "Latency, p99",
-                        Cell.of(Formats.millis(now.p99Millis())).withNote("p50 " + Formats.millis(now.p50Millis())))
+                        Cell.of(Formats.millis(now.p99Millis())).withNote("p50 " + Formats.millis(now.p50Millis())),
+                        fleet.attention().stream().anyMatch(item -> item.runbook() == RunbookSection.SLOW_ENDPOINT)
+                                ? StatusLevel.WARNING
+                                : StatusLevel.GOOD)
                 .add(
                         "Endpoints",
                         Cell.of(fraction(endpoints.available(), endpoints.total()))
-                                .withNote("available"))
-                .add("Nodes", NodePages.count(fleet, nodes));
+                                .withNote("available"),
+                        endpointLevel(fleet))
+                .add("Nodes", NodePages.count(fleet, nodes), nodeLevel(fleet, absent));
         return store == null
                 ? cards
                 : cards.add(
                         "Store",
                         Cell.of(fraction(store.responding(), store.members().size()))
-                                .withNote("members respond"));
+                                .withNote("members respond"),
+                        store.level());
+    }
+
+    private static StatusLevel errorLevel(TrafficRates now) {
+        double percent = now.errorPercent();
+        if (!(percent >= WARNING_ERROR_PERCENT) || Math.round(now.requests() * percent / 100) < MIN_ERRORS) {
+            return StatusLevel.GOOD;
+        }
+        return percent >= CRITICAL_ERROR_PERCENT ? StatusLevel.BAD : StatusLevel.WARNING;
+    }
+
+    private static StatusLevel nodeLevel(FleetSnapshot fleet, List<NodeRegistry.Entry> absent) {
+        if (lost(absent).findAny().isPresent()) {
+            return StatusLevel.BAD;
+        }
+        return fleet.nodes().stream().allMatch(node -> node.isServing() && !node.isSilent())
+                ? StatusLevel.GOOD
+                : StatusLevel.WARNING;
+    }
+
+    /** Returns the level of the worst pool, so that a drained endpoint is no warning. */
+    private static StatusLevel endpointLevel(FleetSnapshot fleet) {
+        return fleet.pools().stream().map(PoolSummary::level).reduce(StatusLevel.GOOD, StatusLevel::or);
     }
 
     private static String fraction(long part, long whole) {
@@ -117,6 +149,7 @@ final class OverviewPage {
                         "It has died, or cannot reach the store",
                         Href.to("events").with("q", node.node()),
                         RunbookSection.NODE_LOST)));
+        items.addAll(RevisionAttention.of(fleet, request.data(), request.now()));
         items.addAll(DrillPages.attention(request));
         items.addAll(RolloutPage.attention(request, fleet));
         items.addAll(DeliveryPages.attention(request, fleet));

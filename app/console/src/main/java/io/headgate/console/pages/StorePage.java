@@ -42,7 +42,8 @@ final class StorePage {
                                 "Members",
                                 Cell.of(store.responding() + " of "
                                                 + store.members().size())
-                                        .withNote("respond"))
+                                        .withNote("respond"),
+                                store.level())
                         .add(
                                 "Revision",
                                 largest.map(status -> Cell.of(status.getHeader().getRevision()))

@@ -153,6 +153,7 @@ final class TrafficPages {
                 .add(RateCells.responseCards(route.traffic()))
                 .addUnlessEmpty(ErrorReasons.table(request, fleet, host, name))
                 .add(TrafficCharts.of(request, key))
+                .add(new RouteProtection(request, fleet).tables(route))
                 .addUnlessEmpty(tables.pools(pools(fleet, route.config().pools())))
                 .addUnlessEmpty(tables.responsesByNode(route.nodes(), key));
     }

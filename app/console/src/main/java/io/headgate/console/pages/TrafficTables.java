@@ -88,7 +88,10 @@ record TrafficTables(PageRequest request, FleetSnapshot fleet) {
         if (!isOneHost) {
             table.column("Host", route -> link("host", route.host()));
         }
-        return RateCells.responses(table.column("Action", this::action), RouteSummary::traffic);
+        return RateCells.responses(
+                table.column("Access", new RouteProtection(request, fleet)::summary)
+                        .column("Action", this::action),
+                RouteSummary::traffic);
     }
 
     Cell action(RouteSummary route) {

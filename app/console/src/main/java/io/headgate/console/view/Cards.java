@@ -1,5 +1,6 @@
 package io.headgate.console.view;
 
+import io.headgate.console.data.StatusLevel;
 import io.headgate.report.PageTemplate;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +10,7 @@ import java.util.Map;
 public final class Cards implements PageBlock {
     private static final PageTemplate TEMPLATE = PageTemplate.load("console-cards.html");
 
-    record Card(String label, Cell cell) {}
+    record Card(String label, Cell cell, String tone) {}
 
     private final String layout;
     private final List<Card> cards = new ArrayList<>();
@@ -29,7 +30,13 @@ public final class Cards implements PageBlock {
     }
 
     public Cards add(String label, Cell cell) {
-        cards.add(new Card(Formats.line(label, Cell.MAX_CHARS), cell));
+        return add(label, cell, StatusLevel.NEUTRAL);
+    }
+
+    /** Adds a figure that is highlighted, by a color and a symbol, if its level is a warning or worse. */
+    public Cards add(String label, Cell cell, StatusLevel level) {
+        String tone = level.compareTo(StatusLevel.WARNING) <= 0 ? Formats.style(level) : "";
+        cards.add(new Card(Formats.line(label, Cell.MAX_CHARS), cell, tone));
         return this;
     }
 

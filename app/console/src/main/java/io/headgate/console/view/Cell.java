@@ -17,6 +17,9 @@ public record Cell(
         List<Button> buttons) {
     static final int MAX_CHARS = 300;
 
+    /** A note may be an error with its advice. */
+    private static final int MAX_NOTE_CHARS = 1_000;
+
     public static final Cell UNKNOWN = styled(Formats.UNKNOWN, "muted");
 
     /** Positions are percentages of the width. */
@@ -73,7 +76,7 @@ public record Cell(
 
     /** Adds a second, smaller line, unless it is empty. */
     public Cell withNote(String line) {
-        return new Cell(text, style, tooltip, href, Formats.line(line, MAX_CHARS), bar, buttons);
+        return new Cell(text, style, tooltip, href, Formats.line(line, MAX_NOTE_CHARS), bar, buttons);
     }
 
     /** Adds a bar below the text. Its ends are fractions of the available width. */

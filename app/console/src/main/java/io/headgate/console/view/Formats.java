@@ -22,12 +22,19 @@ public final class Formats {
     private Formats() {}
 
     /** Returns one line of at most {@code maxChars} characters and an ellipsis, without control characters. */
-    static String line(String text, int maxChars) {
+    public static String line(String text, int maxChars) {
         if (text.length() <= maxChars) {
             return DisplayText.text(text);
         }
         int end = Character.isLowSurrogate(text.charAt(maxChars)) ? maxChars - 1 : maxChars;
         return DisplayText.text(text.substring(0, end)) + "…";
+    }
+
+    /** Returns a text with a capital first letter, unless it begins with a URL. */
+    public static String sentence(String text) {
+        return text.isEmpty() || text.startsWith("http")
+                ? text
+                : Character.toUpperCase(text.charAt(0)) + text.substring(1);
     }
 
     /** Returns a number with thousands separators. */
@@ -60,7 +67,7 @@ public final class Formats {
     }
 
     public static String millis(double millis) {
-        return millis >= 1_000 ? withUnit(millis / 1_000, " s") : withUnit(millis, " ms");
+        return millis >= 999.5 ? withUnit(millis / 1_000, " s") : withUnit(millis, " ms");
     }
 
     public static String percent(long part, long whole) {

@@ -1,6 +1,9 @@
 package io.headgate.proxy.message;
 
+import io.headgate.base.AddressText;
 import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -146,6 +149,26 @@ public final class CidrSet {
             word = word << 8 | (i < address.length ? address[i] & 0xff : 0);
         }
         return word;
+    }
+
+    /** Returns the number of networks. */
+    public int size() {
+        return networks.length;
+    }
+
+    /** Returns one of the networks, which are sorted by address, in CIDR notation. */
+    public String network(int index) {
+        Network network = networks[index];
+        byte[] bytes = ByteBuffer.allocate(16)
+                .putLong(network.high)
+                .putLong(network.low)
+                .array();
+        try {
+            return AddressText.of(InetAddress.getByAddress(Arrays.copyOf(bytes, network.isIpv4 ? 4 : 16))) + "/"
+                    + network.prefixLength;
+        } catch (UnknownHostException e) {
+            throw new IllegalStateException("an address has 4 or 16 bytes", e);
+        }
     }
 
     @Override

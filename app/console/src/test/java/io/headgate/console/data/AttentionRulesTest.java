@@ -1,0 +1,258 @@
+package io.headgate.console.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.etcd.EtcdProto.StatusResponse;
+import io.headgate.systables.SystemColumn;
+import io.headgate.systables.TrafficCount;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Tests the rule of each problem on the overview, with an incident and with traffic that resembles one. */
+class AttentionRulesTest {
+    private static final Instant NOW = Instant.parse("2030-01-01T00:10:00Z");
+    private static final String PAST = "2029-12-01T00:00:00Z";
+    private static final String FUTURE = "2030-06-01T00:00:00Z";
+
+    /** Returns a row with these columns, which are null unless a name and a value follow. */
+    private static DataRow row(String columns, Object... values) {
+        Map<Object, @Nullable Object> cells = new HashMap<>();
+        Stream.of(columns.split(" ", -1)).forEach(column -> cells.put(column, null));
+        for (int i = 0; i < values.length; i += 2) {
+            cells.put(values[i], values[i + 1]);
+        }
+        return DataRow.of(cells);
+    }
+
+    private static DataRow traffic(String kind, String parent, String name, Object... counts) {
+        String columns = TrafficCount.columns().stream().map(SystemColumn::name).collect(Collectors.joining(" "));
+        return row(
+                columns,
+                Stream.concat(Stream.of("kind", kind, "parent", parent, "name", name, "seconds", 10), Stream.of(counts))
+                        .toArray());
+    }
+
+    private static TrafficRates rates(int requests, String errors, int count) {
+        return TrafficRates.of(traffic("route", "", "", "requests", requests, errors, count));
+    }
+
+    private static List<DataRow> errors(int count, String client, String reason, IntFunction<String> path) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> row(
+                        "user_name",
+                        "client",
+                        client,
+                        "status",
+                        401,
+                        "reason",
+                        reason,
+                        "path",
+                        path.apply(i),
+                        "detail",
+                        "the cause"))
+                .toList();
+    }
+
+    private static Optional<AttentionItem> rejections(int requests, List<DataRow> some, List<DataRow> more) {
+        List<DataRow> all = Stream.concat(some.stream(), more.stream()).toList();
+        return TrafficAttention.rejections("host api", Href.to("host"), rates(requests, "rejected", all.size()), all);
+    }
+
+    @Test
+    void aMajorityOfRejectionsIsAProblemUnlessScannersCauseIt() {
+        List<DataRow> expired = errors(20, "192.0.2.1", "auth-invalid", i -> "/orders/" + i);
+        List<DataRow> scan = errors(100, "192.0.2.66", "auth-required", i -> "/" + i + ".php");
+
+        assertThat(rejections(125, expired, scan).orElseThrow().detail())
+                .isEqualTo("Headgate rejects 96% of them, mostly with 401 auth-invalid: the cause");
+        assertThat(rejections(20, errors(20, "192.0.2.1", "auth-required", _ -> "/"), List.of()))
+                .isPresent();
+        assertThat(rejections(100, expired, List.of())).as("some 401s").isEmpty();
+        assertThat(rejections(100, scan, List.of())).as("only a scanner").isEmpty();
+        assertThat(rejections(150, expired, scan))
+                .as("both, beside more successes")
+                .isEmpty();
+        assertThat(rejections(3, expired.subList(0, 3), List.of()))
+                .as("an idle host")
+                .isEmpty();
+    }
+
+    private static boolean isSlow(int attempts, String bucket) {
+        var traffic = new CurrentTraffic(List.of(
+                traffic("endpoint", "web", "a", "requests", attempts, bucket, attempts),
+                traffic("pool", "", "web", "requests", attempts + 100, bucket, attempts, "up_to_1ms", 100)));
+        return TrafficAttention.isMuchSlower(traffic, "web", "a");
+    }
+
+    @Test
+    void anEndpointIsSlowOnlyByAWideMarginOverSeveralAttempts() {
+        assertThat(isSlow(20, "up_to_1000ms")).isTrue();
+        assertThat(isSlow(4, "up_to_1000ms")).isFalse();
+        assertThat(isSlow(20, "up_to_100ms")).isFalse();
+    }
+
+    private static List<String> limited(String key, boolean isShadow, boolean isScan, int... recent) {
+        DataRow limit = row("node", "name", "api", "rate", "5/s", "key", key, "shadow", isShadow);
+        List<DataRow> keys = IntStream.range(0, recent.length)
+                .mapToObj(i -> row(
+                        "node",
+                        "limit_name",
+                        "api",
+                        "key",
+                        "sk_l...",
+                        "fingerprint",
+                        "fp-" + i % 2,
+                        "refused",
+                        9_000,
+                        "recent",
+                        recent[i]))
+                .toList();
+        return LimitAttention.of(List.of(limit), LimitedKey.of(keys), "rate", isScan).stream()
+                .map(item -> item.title() + ": " + item.detail())
+                .toList();
+    }
+
+    @Test
+    void aKeyIsAProblemWhileItIsRejectedUnlessItIsAScannersAddress() {
+        assertThat(limited("header:x-key", false, false, 6, 9, 6))
+                .singleElement()
+                .asString()
+                .startsWith("Rate limit api rejects key sk_l...: At least 12 requests of fp-0");
+        assertThat(limited("header:x-key", false, true, 50)).hasSize(1);
+        assertThat(limited("client", false, false, 50)).hasSize(1);
+        assertThat(limited("client", false, true, 50)).as("a scanner").isEmpty();
+        assertThat(limited("header:x-key", false, false, 0, 9))
+                .as("yesterday, and a burst")
+                .isEmpty();
+        assertThat(limited("header:x-key", true, false, 50)).as("shadow mode").isEmpty();
+    }
+
+    private static ChangeMark revision(int number, String... objects) {
+        return new ChangeMark(
+                NOW.plusSeconds(35),
+                ChangeMark.Kind.CONFIGURATION,
+                "Revision " + number + ": x",
+                "",
+                "alice",
+                Href.to("revision").with("number", number),
+                List.of(objects));
+    }
+
+    /** Takes the percentage of errors in each step. The change is in the fourth. */
+    private static Optional<AttentionItem> onset(String errors, int... percents) {
+        List<TrafficSeries.Point> points = IntStream.range(0, percents.length)
+                .mapToObj(i -> new TrafficSeries.Point(
+                        NOW.plusSeconds(10L * (i + 1)).toEpochMilli(),
+                        percents[i] < 0 ? TrafficRates.IDLE : rates(100, errors, percents[i]),
+                        List.of()))
+                .toList();
+        return RevisionAttention.onset(
+                "pay", points.getLast().rates(), points, Duration.ofSeconds(10), revision(7, "hosts/shop"));
+    }
+
+    @Test
+    void aRevisionIsBlamedOnlyForErrorsThatBeganWithItAndContinue() {
+        AttentionItem item = onset("server_errors", 1, 0, 2, 40, 90, 90).orElseThrow();
+        assertThat(item.title()).isEqualTo("Errors of route pay began with revision 7");
+        assertThat(item.detail()).isEqualTo("5xx responses rose from 1% to 90%. It changed hosts/shop (alice)");
+        assertThat(item.page()).hasToString("./revision?number=7");
+        assertThat(onset("client_errors", 5, 5, 5, 50, 100)).isPresent();
+        assertThat(onset("server_errors", -1, -1, -1, -1, 100))
+                .as("a new route")
+                .isPresent();
+
+        assertThat(onset("server_errors", 90, 90, 90, 90, 90)).as("earlier").isEmpty();
+        assertThat(onset("server_errors", 0, 0, 0, 0, 0, 0, 0, 90)).as("later").isEmpty();
+        assertThat(onset("server_errors", 0, 0, 0, 90, 90, 0)).as("over").isEmpty();
+        assertThat(onset("server_errors", 0, 0, 0, 90, 90, 90, 90, 0, 0, 0, 90))
+                .as("another episode")
+                .isEmpty();
+        assertThat(onset("client_errors", 2, 2, 2, 10, 20)).as("some 404s").isEmpty();
+        assertThat(onset("rejected", -1, -1, -1, -1, 100))
+                .as("a scanner finds a new route")
+                .isEmpty();
+    }
+
+    @Test
+    void theChangesOfARoutesOwnObjectsAreSuspectedFirstAndThoseOfOthersNever() {
+        List<ChangeMark> changes =
+                List.of(revision(9, "hosts/blog"), revision(8, "listeners/web"), revision(7, "pools/pay"));
+        assertThat(RevisionAttention.suspects(changes, Set.of("hosts/shop", "pools/pay")))
+                .containsExactly(changes.get(2), changes.get(1));
+    }
+
+    @Test
+    void anExpiredIntermediateIsNamed() {
+        DataRow file = row(
+                "machine_role machine_is_renewal_failing",
+                "node",
+                "a",
+                "file",
+                "shop.pem",
+                "use",
+                "listener web",
+                "names",
+                List.of("shop.example"),
+                "due",
+                PAST,
+                "ends",
+                PAST,
+                "limiting_ca",
+                "CN=R3",
+                "problem",
+                "its CA certificate CN=R3 expired");
+        AttentionItem item =
+                CertificateAttention.of(List.of(file), List.of(), NOW).getFirst();
+        assertThat(item.title()).isEqualTo("An intermediate of certificate for shop.example has expired");
+        assertThat(item.detail()).contains("shop.pem", "CN=R3");
+        assertThat(item.level()).isEqualTo(StatusLevel.BAD);
+        assertThat(item.runbook()).isEqualTo(RunbookSection.CERTIFICATE_CHAIN);
+    }
+
+    private static List<AttentionItem> managed(Object... values) {
+        return CertificateAttention.of(
+                List.of(), List.of(row("name failures not_after last_error is_overdue", values)), NOW);
+    }
+
+    @Test
+    void aFirstOrderIsNoProblemUntilItFails() {
+        assertThat(managed("is_overdue", true)).isEmpty();
+        assertThat(managed("is_overdue", true, "last_error", "waiting for a node"))
+                .extracting(AttentionItem::level)
+                .containsExactly(StatusLevel.WARNING);
+        assertThat(managed("is_overdue", true, "failures", 1))
+                .extracting(AttentionItem::runbook)
+                .containsExactly(RunbookSection.CERTIFICATE_ORDER);
+        assertThat(managed("is_overdue", true, "not_after", FUTURE))
+                .extracting(AttentionItem::level)
+                .containsExactly(StatusLevel.BAD);
+    }
+
+    @Test
+    void aStoreWithoutResponsesCountsNoMember() {
+        StatusResponse leader = StatusResponse.newBuilder().setLeader(1).build();
+        var survey = new StoreSurvey(List.of(new StoreSurvey.MemberStatus("a", "http://a", leader, "")), null, NOW);
+        assertThat(survey.level()).isEqualTo(StatusLevel.GOOD);
+
+        StoreSurvey down = survey.withoutResponses("no member responds", NOW);
+        assertThat(down.responding()).isZero();
+        assertThat(down.level()).isEqualTo(StatusLevel.BAD);
+    }
+
+    @Test
+    void theUrlsInAnAuthenticatorsProblemLoseTheirSecrets() {
+        assertThat(AuthenticatorText.withoutSecrets("cannot fetch https://me:pw@id.example/keys?key=a.b: status 404"))
+                .isEqualTo("cannot fetch https://***@id.example/keys?***: status 404");
+    }
+}
