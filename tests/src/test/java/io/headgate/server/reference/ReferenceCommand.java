@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +45,8 @@ import picocli.CommandLine.Option;
             "  failover, failback  planned moves to west and to east",
             "  disaster:HOW        lose the writer's site by cut, split or power; drill disaster; it returns; rejoin",
             "",
+            "Incidents: slow-endpoint, wrong-jwks, customer-at-limit, expired-intermediate, bad-change, subscriber-down",
+            "",
             "Exit codes: 0 passed, 1 failed, 2 bad usage or a missing requirement."
         })
 public final class ReferenceCommand implements Callable<Integer> {
@@ -58,7 +61,7 @@ public final class ReferenceCommand implements Callable<Integer> {
     static final Path EXAMPLE = ROOT.resolve("docs/examples/multi-site");
     private static final String PATH = System.getenv("PATH") + ":/usr/sbin:/sbin";
 
-    @Option(names = "--seed", paramLabel = "N", description = "Seed of the faults (default: a new one).")
+    @Option(names = "--seed", paramLabel = "N", description = "Seed of the faults or incidents (default: a new one).")
     private long seed = new Random().nextInt(1_000_000);
 
     @Option(
@@ -77,6 +80,24 @@ public final class ReferenceCommand implements Callable<Integer> {
             split = ",",
             description = "Instead of faults, roll out these harmful or harmless changes under load (default: all).")
     private @Nullable List<String> rollouts;
+
+    @Option(
+            names = "--incidents",
+            paramLabel = "INCIDENT",
+            arity = "0..*",
+            split = ",",
+            description =
+                    "Instead of faults, plant these incidents (default: all), and check that the console leads to each cause.")
+    private @Nullable List<String> incidents;
+
+    @Option(
+            names = "--on-call",
+            paramLabel = "INCIDENT",
+            arity = "0..*",
+            split = ",",
+            description =
+                    "Plant these incidents (default: two or three by --seed) without naming them, print the console's address and token, and keep running until Ctrl-C.")
+    private @Nullable List<String> onCall;
 
     @Option(names = "--without-agents", description = "Run PostgreSQL without fencing agents.")
     private boolean withoutAgents;
@@ -113,7 +134,9 @@ public final class ReferenceCommand implements Callable<Integer> {
             System.err.println(e.getMessage());
             return CommandLine.ExitCode.USAGE;
         }
-        if (given.isEmpty() && !keep && rollouts == null) {
+        if (onCall != null && onCall.isEmpty()) {
+            System.out.println("seed " + seed);
+        } else if (given.isEmpty() && !keep && rollouts == null && !hasIncidents()) {
             System.out.println("seed " + seed + ": --faults " + String.join(",", names));
         }
         Path logs = Files.createTempDirectory(Files.createDirectories(ROOT.resolve("tests/target/reference")), "");
@@ -121,17 +144,30 @@ public final class ReferenceCommand implements Callable<Integer> {
         return run(logs, names);
     }
 
-    /** Returns the faults or the changes of this run. */
+    private boolean hasIncidents() {
+        return incidents != null || onCall != null;
+    }
+
+    /** Returns the faults, the changes or the incidents of this run. */
     private List<?> steps() {
-        if (rollouts == null) {
-            return keep || !given.isEmpty()
-                    ? SiteFaultSchedule.parse(given)
-                    : SiteFaultSchedule.generate(seed, minutes, !withoutAgents);
+        if (Stream.of(!given.isEmpty(), rollouts != null, incidents != null, onCall != null)
+                        .filter(isGiven -> isGiven)
+                        .count()
+                > 1) {
+            throw new IllegalArgumentException("--faults, --rollouts, --incidents and --on-call cannot be combined");
         }
-        if (!given.isEmpty()) {
-            throw new IllegalArgumentException("--faults and --rollouts cannot be combined");
+        if (onCall != null) {
+            return onCall.isEmpty() ? PlantedIncident.random(seed) : PlantedIncident.parse(onCall);
         }
-        return WebsiteChange.parse(rollouts);
+        if (incidents != null) {
+            return PlantedIncident.parse(incidents);
+        }
+        if (rollouts != null) {
+            return WebsiteChange.parse(rollouts);
+        }
+        return keep || !given.isEmpty()
+                ? SiteFaultSchedule.parse(given)
+                : SiteFaultSchedule.generate(seed, minutes, !withoutAgents);
     }
 
     private static void checkRequirements() {
@@ -156,7 +192,14 @@ public final class ReferenceCommand implements Callable<Integer> {
         command.addAll(environment(directory));
         command.addAll(List.of(directory + "/bin/init", directory.toString()));
         command.addAll(List.of(System.getProperty("java.home") + "/bin/java", "@" + directory + "/java-options"));
-        command.addAll(List.of("-Dagents=" + !withoutAgents, "-Dkeep=" + keep, "-Drollouts=" + (rollouts != null)));
+        command.addAll(List.of(
+                "-Dagents=" + !withoutAgents,
+                "-Dkeep=" + (keep || onCall != null),
+                "-Drollouts=" + (rollouts != null)));
+        command.add("-Dincidents=" + hasIncidents());
+        if (onCall != null) {
+            command.add("-Dconsole=" + exposeConsole(directory));
+        }
         command.add(ReferenceRun.class.getName());
         command.add(logs.toString());
         command.addAll(steps);
@@ -177,6 +220,15 @@ public final class ReferenceCommand implements Callable<Integer> {
         } finally {
             remove(namespaces, directory, logs);
         }
+    }
+
+    /** Relays a free loopback port of this machine to the console, until this process exits. Returns the port. */
+    private static String exposeConsole(Path directory) throws IOException {
+        Process relay = new ProcessBuilder(
+                        "setpriv", "--pdeathsig", "KILL", directory + "/bin/relay", "0", directory + "/console.sock")
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        return Objects.requireNonNull(relay.inputReader().readLine(), "the relay's port");
     }
 
     private void populate(Path directory) throws IOException {

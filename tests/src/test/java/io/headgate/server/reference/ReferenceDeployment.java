@@ -143,7 +143,11 @@ final class ReferenceDeployment {
     }
 
     void killNode(String site) {
-        Objects.requireNonNull(services.remove(node(site)))
+        kill(node(site));
+    }
+
+    void kill(String service) {
+        Objects.requireNonNull(services.remove(service))
                 .destroyForcibly()
                 .onExit()
                 .join();
@@ -281,7 +285,8 @@ final class ReferenceDeployment {
         return process.exitValue();
     }
 
-    private void serve(String name, String machine, String command) throws IOException {
+    /** Starts a process that must keep running. */
+    void serve(String name, String machine, String command) throws IOException {
         services.put(name, spawn(name, machine, "exec " + command, name));
     }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import picocli.CommandLine;
 
-/** Runs {@code tests/reference} with ten minutes of faults, and with all of its rollouts. */
+/** Runs {@code tests/reference} with ten minutes of faults, with all of its rollouts, and with all incidents. */
 @Tag("system-fleet")
 @Tag("exhaustive")
 class ReferenceDeploymentTest {
@@ -25,6 +25,12 @@ class ReferenceDeploymentTest {
     @Timeout(value = 45, unit = TimeUnit.MINUTES)
     void harmfulChangesStayInTheFirstStageAndHarmlessOnesArePromoted() {
         assertPasses("--rollouts");
+    }
+
+    @Test
+    @Timeout(value = 45, unit = TimeUnit.MINUTES)
+    void theConsoleLeadsToTheCauseOfEachIncident() {
+        assertPasses("--incidents");
     }
 
     private static void assertPasses(String... arguments) {

@@ -43,7 +43,7 @@ final class ReferenceRun {
         steering = new ReferenceSteering(deployment, new CatalogVisitors(Path.of("root.pem")));
     }
 
-    /** Takes the directory for logs, then the faults or the changes. */
+    /** Takes the directory for logs, then the faults, the changes or the incidents. */
     public static void main(String[] arguments) throws Exception {
         // Only Unbound caches.
         Security.setProperty("networkaddress.cache.ttl", "0");
@@ -63,7 +63,15 @@ final class ReferenceRun {
         run.awaitFirstResponses();
         List<String> steps = Stream.of(arguments).skip(1).toList();
         boolean hasPassed;
-        if (Boolean.getBoolean("rollouts")) {
+        Integer consolePort = Integer.getInteger("console");
+        if (Boolean.getBoolean("incidents")) {
+            run.startClients();
+            var incidents = new ReferenceIncidents(deployment);
+            if (consolePort != null) {
+                incidents.plantForPerson(PlantedIncident.parse(steps), consolePort);
+            }
+            hasPassed = consolePort != null || incidents.check(PlantedIncident.parse(steps));
+        } else if (Boolean.getBoolean("rollouts")) {
             // The shop's clients add hosts with little traffic, which must not cause a rollback.
             run.startClients();
             hasPassed = new ReferenceRollouts(deployment, logs).run(WebsiteChange.parse(steps));
