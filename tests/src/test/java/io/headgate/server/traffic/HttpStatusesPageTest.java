@@ -97,7 +97,7 @@ class HttpStatusesPageTest {
             "503 writer-elsewhere",
             "507 quota-full");
 
-    private static final Pattern PREFLIGHT_REJECTION = Pattern.compile("reject\\(request, \"(cors-[a-z-]+)\"\\)");
+    private static final Pattern PREFLIGHT_REJECTION = Pattern.compile("reject\\(request, \"(cors-[a-z-]+)\",");
     private static final Pattern STATUS = Pattern.compile("\\b[2-5]\\d\\d\\b");
     private static final Pattern REASON = Pattern.compile("\"[a-z-]+\"|\\b(?:ASLEEP|RESPOND)\\b");
 
