@@ -335,6 +335,7 @@ class ConsoleBrowserTest {
                     "confirm?action=drain-site&site=east",
                     "limits",
                     "limit?name=logins",
+                    "limit?name=parallel",
                     "limit?name=monthly",
                     "authenticator?name=staff",
                     "autoscaling",

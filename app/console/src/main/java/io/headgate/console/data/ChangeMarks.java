@@ -1,6 +1,5 @@
 package io.headgate.console.data;
 
-import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.console.data.ChangeMark.Kind;
 import io.headgate.rollout.state.RolloutView;
 import io.headgate.systables.ConfigChangeLog;
@@ -18,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 /** Collects the configuration changes, drains and rollouts from this node's tables and from the store. Stateless. */
 final class ChangeMarks {
     static final Set<String> TABLES = Set.of(ConfigChangeLog.TABLE, "events");
+
+    private static final int MAX_NAMES = 4;
 
     private ChangeMarks() {}
 
@@ -61,7 +62,7 @@ final class ChangeMarks {
     }
 
     private static ChangeMark ofRevision(ConfigHistory.Entry revision, Instant time, List<String> drains) {
-        String what = ProblemCollector.listed(drains.isEmpty() ? revision.objects() : drains);
+        String what = few(drains.isEmpty() ? revision.objects() : drains);
         return new ChangeMark(
                 time,
                 drains.isEmpty() ? Kind.CONFIGURATION : Kind.DRAIN,
@@ -73,8 +74,8 @@ final class ChangeMarks {
     }
 
     private static ChangeMark ofReload(DataRow change, List<String> drains, @Nullable String file) {
-        String objects = ProblemCollector.listed(change.texts("objects"));
-        String what = drains.isEmpty() ? objects : ProblemCollector.listed(drains);
+        String objects = few(change.texts("objects"));
+        String what = drains.isEmpty() ? objects : few(drains);
         String detail = "";
         if (!drains.isEmpty()) {
             detail = objects;
@@ -114,6 +115,12 @@ final class ChangeMarks {
                                 : Href.to("rollout")));
             }
         }
+    }
+
+    private static String few(List<String> names) {
+        return names.size() <= MAX_NAMES
+                ? String.join(", ", names)
+                : String.join(", ", names.subList(0, MAX_NAMES)) + " and others";
     }
 
     private static Instant time(DataRow row) {

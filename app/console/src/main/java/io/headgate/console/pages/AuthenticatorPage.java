@@ -43,7 +43,7 @@ final class AuthenticatorPage {
                         .add("Verification", Cell.of(AuthenticatorText.source(config))))
                 .add(new DataTable<>("On each node", fleet.rows().where("authenticators", "name", name))
                         .paged(request.self(), "nodes")
-                        .column("Node", row -> Cell.of(row.text("node")))
+                        .column("Node", request::nodeOf)
                         .column("State", row -> state(List.of(row))))
                 .add(new TrafficTables(request, fleet).routes("Routes that use it", routes));
     }

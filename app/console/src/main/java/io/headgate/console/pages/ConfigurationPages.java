@@ -9,6 +9,7 @@ import io.headgate.console.data.ConfigHistory.StoredObject;
 import io.headgate.console.data.DataRow;
 import io.headgate.console.data.FleetSnapshot;
 import io.headgate.console.data.Href;
+import io.headgate.console.data.NodeSummary;
 import io.headgate.console.data.StatusLevel;
 import io.headgate.console.view.Banner;
 import io.headgate.console.view.Button;
@@ -88,14 +89,18 @@ final class ConfigurationPages {
                 fleet.rows().where("nodes", "node", request.sources().node()).getFirst();
         long revision = own.count("configuration_revision");
         long current = fleet.nodes().stream()
-                .filter(node -> node.status() != null && node.revision() == revision)
+                .filter(node -> !node.isSilent() && node.revision() == revision)
                 .count();
         view.add(Cards.facts()
                 .add("Active revision", own.has("configuration_revision") ? Cell.of(revision) : Cell.UNKNOWN)
                 .add("Applied", request.time(own.time("configuration_applied")))
                 .add(
                         "Served by",
-                        Cell.of(current + " of " + Formats.count(fleet.nodes().size(), "node")))
+                        Cell.of(current + " of " + Formats.count(fleet.nodes().size(), "node"))
+                                .withNote(
+                                        fleet.nodes().stream().anyMatch(NodeSummary::isSilent)
+                                                ? "not counting those that do not respond"
+                                                : ""))
                 .add("Contents", Cell.of(own.text("configuration_summary"))));
         if (!hasStore && own.has("rollout_result_time")) {
             view.buttons(List.of(Button.of("Last rollout", Href.to("rollout"))));

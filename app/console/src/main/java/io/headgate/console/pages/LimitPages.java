@@ -5,6 +5,7 @@ import io.headgate.configuration.model.RateLimitConfig;
 import io.headgate.console.data.CurrentTraffic;
 import io.headgate.console.data.DataRow;
 import io.headgate.console.data.FleetRows;
+import io.headgate.console.data.FleetSnapshot;
 import io.headgate.console.data.Href;
 import io.headgate.console.data.LimitedKey;
 import io.headgate.console.data.RowGroup;
@@ -28,9 +29,9 @@ final class LimitPages {
     private LimitPages() {}
 
     static PageView all(PageRequest request) throws InterruptedException {
-        FleetRows rows = request.fleet().rows();
+        FleetSnapshot fleet = request.fleet();
         List<DataTable<RowGroup>> tables = List.of(
-                table(request, "Rate limits", rows, "limits")
+                table(request, "Rate limits", fleet, "limits")
                         .column("Limit", limit -> name(limit).linkedTo(Href.to("limit", limit.text("name"))))
                         .column("Rate", limit -> Cell.of(limit.text("rate")).withNote("burst " + limit.text("burst")))
                         .column("Key", limit -> Cell.of(limit.text("key")))
@@ -38,15 +39,15 @@ final class LimitPages {
                                 "Scope",
                                 limit -> Cell.of(limit.first().has("share_part_percent") ? "global" : "per node"))
                         .number("Banned keys", limit -> Cell.of((long) limit.max("banned"))),
-                table(request, "Concurrency limits", rows, "concurrency_limits")
-                        .column("Limit", LimitPages::name)
+                table(request, "Concurrency limits", fleet, "concurrency_limits")
+                        .column("Limit", limit -> name(limit).linkedTo(Href.to("limit", limit.text("name"))))
                         .number(
                                 "Allowed",
                                 limit -> Cell.of(limit.sum("concurrency"))
                                         .withNote(limit.first().flag("adaptive") ? "adaptive" : ""))
                         .number("In flight", limit -> Cell.of(limit.sum("live")))
                         .number("Waiting", limit -> Cell.of(limit.sum("waiting"))),
-                table(request, "Quotas", rows, "quotas")
+                table(request, "Quotas", fleet, "quotas")
                         .column("Limit", limit -> name(limit).linkedTo(Href.to("limit", limit.text("name"))))
                         .column("Quota", limit -> Cell.of(limit.text("quota")))
                         .column("Key", limit -> Cell.of(limit.text("key")))
@@ -54,7 +55,7 @@ final class LimitPages {
                                 "Period ends",
                                 limit -> request.time(limit.first().time("period_end"))));
         var view = new PageView("Limits").subtitle(RateCells.WINDOW);
-        CurrentTraffic traffic = request.fleet().traffic();
+        CurrentTraffic traffic = fleet.traffic();
         tables.forEach(
                 table -> view.addUnlessEmpty(RateCells.decisions(table, limit -> traffic.limit(limit.text("name")))));
         return tables.stream().allMatch(DataTable::isEmpty)
@@ -64,10 +65,12 @@ final class LimitPages {
                 : view;
     }
 
-    private static DataTable<RowGroup> table(PageRequest request, String title, FleetRows rows, String table) {
-        return new DataTable<>(title, RowGroup.of(rows.rows(table), "name"))
-                .paged(request.self(), table)
-                .keyedBy(limit -> limit.text("name"));
+    private static DataTable<RowGroup> table(PageRequest request, String title, FleetSnapshot fleet, String table) {
+        List<RowGroup> worstFirst = RowGroup.of(fleet.rows().rows(table), "name").stream()
+                .sorted(Comparator.comparing(
+                        limit -> fleet.traffic().limit(limit.text("name")).level()))
+                .toList();
+        return new DataTable<>(title, worstFirst).paged(request.self(), table).keyedBy(limit -> limit.text("name"));
     }
 
     private static Cell name(RowGroup limit) {
@@ -84,7 +87,10 @@ final class LimitPages {
         FleetRows rows = request.fleet().rows();
         List<DataRow> nodes = rows.where("limits", "name", name);
         if (nodes.isEmpty()) {
-            return QuotaPages.quota(request, rows, name);
+            List<DataRow> gates = rows.where("concurrency_limits", "name", name);
+            return gates.isEmpty()
+                    ? QuotaPages.quota(request, rows, name)
+                    : concurrencyLimit(request, name, new RowGroup(gates));
         }
         var limit = new RowGroup(nodes);
         // The plans of a limit have counters of their own, but share its definition and its bans.
@@ -93,7 +99,9 @@ final class LimitPages {
         List<String> banIds = bans == null
                 ? List.of()
                 : bans.rows("bans").stream().map(ban -> ban.text("id")).toList();
+        CurrentTraffic traffic = request.fleet().traffic();
         var view = new PageView("Limit " + name)
+                .subtitle(RateCells.WINDOW)
                 .buttons(ConsoleAction.BAN.button(request, declared))
                 .buttons(ConfigurationPages.definition(request, "limits/" + declared));
         addPlanTabs(view, rows, declared, name);
@@ -103,7 +111,7 @@ final class LimitPages {
                         .add("Key", Cell.of(limit.text("key")))
                         .add("Admitted since start", Cell.of(limit.sum("admitted")))
                         .add("Rejected since start", rejected(limit)))
-                .add(RateCells.decisionCards(request.fleet().traffic().limit(name)))
+                .add(RateCells.decisionCards(traffic.limit(name)))
                 .add(rejectedKeys(
                                 request,
                                 rows.where("top_keys", "limit_name", name),
@@ -112,9 +120,27 @@ final class LimitPages {
                                 ? List.of()
                                 : ConsoleAction.BAN_LISTED.button(request, key.fingerprint(), declared)))
                 .add(TrafficCharts.of(request, TrafficKey.limit(name)))
-                .add(nodes(request, nodes))
+                .add(RateCells.decisions(
+                        nodes(request, nodes), row -> traffic.on(row.text("node"), TrafficKey.limit(name))))
                 .addUnlessEmpty(keyShares(request, rows.where("share_keys", "limit_name", name)));
         return bans == null ? view : view.add(bans(request, declared, bans));
+    }
+
+    private static PageView concurrencyLimit(PageRequest request, String name, RowGroup limit)
+            throws InterruptedException {
+        CurrentTraffic traffic = request.fleet().traffic();
+        var nodes = new DataTable<>("On each node", limit.rows())
+                .paged(request.self(), "nodes")
+                .column("Node", request::nodeOf)
+                .number("Allowed", row -> Cell.of(row.count("concurrency")))
+                .number("In flight", row -> Cell.of(row.count("live")))
+                .number("Waiting", row -> Cell.of(row.count("waiting")));
+        return new PageView("Limit " + name)
+                .subtitle(RateCells.WINDOW)
+                .buttons(ConfigurationPages.definition(request, "limits/" + name))
+                .add(RateCells.decisionCards(traffic.limit(name)))
+                .add(TrafficCharts.of(request, TrafficKey.limit(name)))
+                .add(RateCells.decisions(nodes, row -> traffic.on(row.text("node"), TrafficKey.limit(name))));
     }
 
     private static void addPlanTabs(PageView view, FleetRows rows, String declared, String shown) {
@@ -168,9 +194,7 @@ final class LimitPages {
             table.hint("A node's share applies to each key whose rate is not divided by demand.")
                     .column("Share", row -> share(row, "share_part_percent"));
         }
-        return table.number("Active keys", row -> Cell.of(row.count("keys")))
-                .number("Admitted", row -> Cell.of(row.count("admitted")))
-                .number("Rejected", row -> Cell.of(row.count("refused")));
+        return table.number("Active keys", row -> Cell.of(row.count("keys")));
     }
 
     private static DataTable<DataRow> keyShares(PageRequest request, List<DataRow> shares) {
