@@ -60,7 +60,7 @@ public final class TrafficHistory {
     /** The frames at one time, with the number of objects in them and their memory. */
     record Kept(List<TrafficFrame> frames, int objects, long bytes) {}
 
-    /** @param nowNanos the monotonic time at which all counters are zero */
+    /** Starts a history at a monotonic time at which all counters are zero. */
     public TrafficHistory(long nowNanos) {
         this(nowNanos, MAX_BYTES);
     }

@@ -30,7 +30,11 @@ public final class TrafficHistoryTables {
 
     private TrafficHistoryTables() {}
 
-    /** @param now returns the counters for a query, with a time that is not after they were read */
+    /**
+     * Returns the tables.
+     *
+     * @param now returns the counters for a query, with a time that is not after they were read
+     */
     public static List<SystemTableDefinition> of(
             TrafficHistory history, Function<SystemTable.Request, TrafficSample> now) {
         // With the series first, a query of both it and its range takes one round trip to each node.

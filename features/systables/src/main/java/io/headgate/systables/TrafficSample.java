@@ -32,7 +32,7 @@ public final class TrafficSample implements SampleListener {
     private final Map<TrafficKey, long[]> counters = new HashMap<>();
     private final long nanos;
 
-    /** @param nanos the monotonic time of the sample */
+    /** Takes the counters of routes and endpoints, at a monotonic time. */
     public TrafficSample(ProxyStats stats, long nanos) {
         this.nanos = nanos;
         stats.routes().forEach((host, routes) -> routes.forEach((name, route) -> addRoute(host, name, route)));
