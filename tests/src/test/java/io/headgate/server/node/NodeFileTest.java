@@ -7,9 +7,11 @@ import io.headgate.component.config.NodeFile;
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.file.AllowedDirectories;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.objects.ConfigObjects;
 import io.headgate.configuration.read.ReferencedFiles;
 import io.headgate.configuration.read.TopLevelReader.Scope;
+import io.headgate.configuration.tracing.TracingConfig;
 import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
@@ -56,6 +58,35 @@ class NodeFileTest {
                 .asString()
                 .contains("a witness serves no clients");
         assertThat(read(witness + "store: {}").orElseThrow()).isInstanceOf(NodeFile.Result.Valid.class);
+    }
+
+    @Test
+    void itsOwnCollectorReplacesTheSharedOneAndMayBeOnLoopback() throws IOException {
+        NodeFile node = ((NodeFile.Result.Valid) read("""
+                        node: { name: a }
+                        store: { endpoints: ["127.0.0.1:1"] }
+                        tracing: { endpoint: "http://127.0.0.1:4318", headers: { x-node: a } }
+                        """).orElseThrow()).node();
+        String listeners = "listeners: { web: { bind: 80 } }\n";
+
+        TracingConfig merged = Objects.requireNonNull(served(
+                        node,
+                        listeners
+                                + "tracing: { endpoint: 'https://otel.test', protocol: grpc, headers: { x-fleet: b }, sample: 5% }")
+                .tracing());
+
+        assertThat(merged.sample()).isEqualTo(0.05);
+        assertThat(merged.collector()).hasToString("collector http://127.0.0.1:4318 null null [x-node]");
+        assertThat(merged.collector().isShared()).isFalse();
+        assertThat(served(node, listeners).tracing()).isNull();
+    }
+
+    private Configuration served(NodeFile node, String shared) {
+        var document = (Mapping) Objects.requireNonNull(YamlReader.read("revision 1", shared, new ProblemCollector()));
+        ReferencedFiles files = ReferencedFiles.beside(folder.resolve("node.yaml"), _ -> {})
+                .within(node.files())
+                .exposing(node.exposure());
+        return ((ConfigResult.Valid) ConfigReader.read(node.over(document), files)).configuration();
     }
 
     @Test

@@ -491,6 +491,22 @@ class ConfigEditorTest {
     }
 
     @Test
+    void tracingIsSharedOnlyWhenEveryNodeReadsItAndCanBeRolledBack() {
+        apply(FRONT);
+        NodeReport old = NodeReport.builder("old", "id").featureLevel(5).build();
+        store.put(old.key(), old.value());
+
+        for (String change : List.of("tracing: {}", "hosts: { a.test: { tracing: false, routes: [{ pool: api }] } }")) {
+            assertThatThrownBy(() -> apply(change)).hasMessageContaining("tracing cannot be set while nodes run");
+        }
+        store.delete(KeyRange.of(old.key()));
+        assertThat(apply("tracing: { sample: 0.5% }").after().number()).isEqualTo(2);
+        assertThat(ConfigDiff.text(
+                        editor.previewRollback(1, 2L, /* force= */ false).diffs()))
+                .startsWith("- tracing");
+    }
+
+    @Test
     void noCanaryIsDeclaredWhileANodeWouldRejectIt() {
         apply(FRONT);
         String canary = """
