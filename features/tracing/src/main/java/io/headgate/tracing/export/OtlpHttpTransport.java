@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.http.HttpRequest;
+import java.util.concurrent.Flow;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -63,7 +64,7 @@ final class OtlpHttpTransport implements OtlpTransport {
                 .header("User-Agent", "headgate");
         collector.headers().forEach(request::setHeader);
         if (collector.compression() == CollectorConfig.Compression.NONE) {
-            return request.POST(BodyPublishers.ofByteArray(batch.buffer(), 0, batch.sizeBytes()))
+            return request.POST(body(batch.buffer(), batch.sizeBytes()))
                     .build();
         }
         var compressed = new ByteArrayOutputStream();
@@ -71,11 +72,30 @@ final class OtlpHttpTransport implements OtlpTransport {
             gzip.write(batch.buffer(), 0, batch.sizeBytes());
         }
         return request.header("Content-Encoding", "gzip")
-                .POST(BodyPublishers.ofByteArray(compressed.toByteArray()))
+                .POST(body(compressed.toByteArray(), compressed.size()))
                 .build();
     }
 
-    private static ExportResult result(HttpResponse<InputStream> response) throws IOException {
+    /** Publishes the bytes in one piece. The JDK's publisher copies pieces of 16 KiB, and runs a task for each. */
+private static HttpRequest.BodyPublisher body(byte[] bytes, int length) {
+Flow.Publisher<ByteBuffer> whole = subscriber -> subscriber.onSubscribe(new Flow.Subscription() {
+private final AtomicBoolean isDone = new AtomicBoolean();
+
+@Override
+public void request(long count) {
+if (!isDone.getAndSet(true)) {
+subscriber.onNext(ByteBuffer.wrap(bytes, 0, length));
+subscriber.onComplete();
+}
+}
+
+@Override
+public void cancel() { isDone.set(true); }
+});
+return BodyPublishers.fromPublisher(whole, length);
+}
+
+private static ExportResult result(HttpResponse<InputStream> response) throws IOException {
         boolean isProtobuf =
                 response.headers().firstValue("content-type").orElse("").startsWith(PROTOBUF);
         byte[] body = isProtobuf ? response.body().readAllBytes() : new byte[0];

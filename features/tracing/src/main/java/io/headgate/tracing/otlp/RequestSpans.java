@@ -92,7 +92,7 @@ final class RequestSpans {
                 case ATTEMPT -> client(step, step.keepsTarget() ? path : "", step.keepsTarget() ? query : null);
                 case SUBREQUEST -> client(step, "", /* query= */ null);
                 case QUEUE -> internal(step, "queue " + step.name());
-                case FILTER -> internal(step, "wait " + step.name());
+                case FILTER -> internal(step, "wait " + filter(step.name()));
                 case BODY -> internal(step, "read body");
             }
             span.end();
@@ -263,6 +263,15 @@ final class RequestSpans {
         span.put(SERVER_ADDRESS, host);
         span.put(SERVER_PORT, port);
         return AddressText.withPort(host, port);
+    }
+
+    /** Returns the filter's part of a queue's name, without the route or directory that follows. */
+    private static String filter(String queue) {
+        int end = 0;
+        while (end < queue.length() && queue.charAt(end) != ' ' && queue.charAt(end) != ':') {
+            end++;
+        }
+        return queue.substring(0, end);
     }
 
     private void internal(TraceStep step, String name) {

@@ -104,7 +104,8 @@ public final class TraceRecorder {
                 name,
                 TraceContext.validId(random.nextLong()),
                 parent == null ? trace.spanId() : parent.spanId(),
-                nowNanos - startNanos);
+                // A filter passes the time of its own call, which precedes its wait.
+                Math.max(nowNanos - startNanos, parent == null ? 0 : parent.startNanos()));
         if (trace.steps.size() < MAX_STEPS) {
             trace.steps.add(step);
         }
