@@ -16,12 +16,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.http.HttpRequest;
-import java.util.concurrent.Flow;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** OTLP/HTTP with binary protobuf, over HTTP/1.1. Thread-safe. */
 final class OtlpHttpTransport implements OtlpTransport {
@@ -64,8 +66,7 @@ final class OtlpHttpTransport implements OtlpTransport {
                 .header("User-Agent", "headgate");
         collector.headers().forEach(request::setHeader);
         if (collector.compression() == CollectorConfig.Compression.NONE) {
-            return request.POST(body(batch.buffer(), batch.sizeBytes()))
-                    .build();
+            return request.POST(body(batch.buffer(), batch.sizeBytes())).build();
         }
         var compressed = new ByteArrayOutputStream();
         try (OutputStream gzip = OtlpTransport.gzip(compressed)) {
@@ -77,25 +78,27 @@ final class OtlpHttpTransport implements OtlpTransport {
     }
 
     /** Publishes the bytes in one piece. The JDK's publisher copies pieces of 16 KiB, and runs a task for each. */
-private static HttpRequest.BodyPublisher body(byte[] bytes, int length) {
-Flow.Publisher<ByteBuffer> whole = subscriber -> subscriber.onSubscribe(new Flow.Subscription() {
-private final AtomicBoolean isDone = new AtomicBoolean();
+    private static HttpRequest.BodyPublisher body(byte[] bytes, int length) {
+        Flow.Publisher<ByteBuffer> whole = subscriber -> subscriber.onSubscribe(new Flow.Subscription() {
+            private final AtomicBoolean isDone = new AtomicBoolean();
 
-@Override
-public void request(long count) {
-if (!isDone.getAndSet(true)) {
-subscriber.onNext(ByteBuffer.wrap(bytes, 0, length));
-subscriber.onComplete();
-}
-}
+            @Override
+            public void request(long count) {
+                if (!isDone.getAndSet(true)) {
+                    subscriber.onNext(ByteBuffer.wrap(bytes, 0, length));
+                    subscriber.onComplete();
+                }
+            }
 
-@Override
-public void cancel() { isDone.set(true); }
-});
-return BodyPublishers.fromPublisher(whole, length);
-}
+            @Override
+            public void cancel() {
+                isDone.set(true);
+            }
+        });
+        return BodyPublishers.fromPublisher(whole, length);
+    }
 
-private static ExportResult result(HttpResponse<InputStream> response) throws IOException {
+    private static ExportResult result(HttpResponse<InputStream> response) throws IOException {
         boolean isProtobuf =
                 response.headers().firstValue("content-type").orElse("").startsWith(PROTOBUF);
         byte[] body = isProtobuf ? response.body().readAllBytes() : new byte[0];
