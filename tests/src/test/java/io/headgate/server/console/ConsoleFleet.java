@@ -247,11 +247,11 @@ final class ConsoleFleet implements AutoCloseable {
                 dns: { policy: nearest, map: world, sites: [east, west] }
                 routes: [{ probe: {} }]
               intranet.example.com:
-                    tls: local
-                    listeners: [secure]
-                    access: { allow: [10.0.0.0/8] }
-                    routes: [{ name: wiki, pool: storefront, auth: staff, limits: [monthly] }]
-                authenticators: { staff: { forward: { pool: storefront } } }
+                tls: local
+                listeners: [secure]
+                access: { allow: [10.0.0.0/8] }
+                routes: [{ name: wiki, pool: storefront, auth: staff, limits: [monthly] }]
+            authenticators: { staff: { forward: { pool: storefront, path: /auth } } }
             pools:
               storefront: { endpoints: { east: ["%1$s"], west: ["%2$s"] } }
               api:
