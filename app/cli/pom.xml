@@ -43,6 +43,7 @@
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-process</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-admin</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-member</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-systables</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-node</artifactId></dependency>
     <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
