@@ -197,7 +197,8 @@ public final class ReferenceCommand implements Callable<Integer> {
                 "-Dkeep=" + (keep || onCall != null),
                 "-Drollouts=" + (rollouts != null)));
         command.add("-Dincidents=" + hasIncidents());
-        if (onCall != null) {
+        command.add("-Doncall=" + (onCall != null));
+        if (onCall != null || (keep && incidents != null)) {
             command.add("-Dconsole=" + exposeConsole(directory));
         }
         command.add(ReferenceRun.class.getName());

@@ -84,8 +84,8 @@ final class ReferenceIncidents {
         });
     }
 
-    /** Plants the incidents without naming them, and prints how to open the console. */
-    void plantForPerson(List<PlantedIncident> incidents, int port) throws Exception {
+    /** Plants the incidents without naming them, and waits until they have an effect. */
+    void plantUnnamed(List<PlantedIncident> incidents) throws Exception {
         for (PlantedIncident incident : incidents) {
             plant(incident);
         }
@@ -94,6 +94,9 @@ final class ReferenceIncidents {
                     "the incidents to take effect", () -> problem(incident).isPresent());
         }
         progress("something is wrong. Find out what, with the console alone:");
+    }
+
+    void printAccess(int port) {
         System.out.println("  console: http://127.0.0.1:" + port + "/console/");
         System.out.println("  token:   " + token);
     }
@@ -126,8 +129,7 @@ final class ReferenceIncidents {
                 deployment.run("office", "cp blog-expired.pem blog.pem");
                 apply("Update the portal");
             }
-            case BAD_CHANGE ->
-                change("timeout: 5s }\n      - { name: search", "timeout: 5ms }\n      - { name: search");
+            case BAD_CHANGE -> change("timeout: 5s", "timeout: 5ms");
             case SUBSCRIBER_DOWN -> deployment.kill("billing");
         }
     }
@@ -138,9 +140,10 @@ final class ReferenceIncidents {
         apply("Update the portal");
     }
 
+    /** Bypasses the staged rollout, which would roll a harmful change back. */
     private void apply(String message) throws IOException {
         RunningStore.Run run = RunningStore.headgate(
-                "apply", "portal.yaml", "--carry", "--message", message, "--wait", "1m", "--timeout", "1m");
+                "apply", "portal.yaml", "--carry", "--emergency", "--message", message, "--wait", "1m", "--timeout", "1m");
         if (run.exitCode() != 0) {
             throw new AssertionError("headgate apply failed: " + run.err());
         }

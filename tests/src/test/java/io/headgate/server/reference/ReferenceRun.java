@@ -67,10 +67,14 @@ final class ReferenceRun {
         if (Boolean.getBoolean("incidents")) {
             run.startClients();
             var incidents = new ReferenceIncidents(deployment);
-            if (consolePort != null) {
-                incidents.plantForPerson(PlantedIncident.parse(steps), consolePort);
+            boolean isOnCall = Boolean.getBoolean("oncall");
+            if (isOnCall) {
+                incidents.plantUnnamed(PlantedIncident.parse(steps));
             }
-            hasPassed = consolePort != null || incidents.check(PlantedIncident.parse(steps));
+            if (consolePort != null) {
+                incidents.printAccess(consolePort);
+            }
+            hasPassed = isOnCall || incidents.check(PlantedIncident.parse(steps));
         } else if (Boolean.getBoolean("rollouts")) {
             // The shop's clients add hosts with little traffic, which must not cause a rollback.
             run.startClients();

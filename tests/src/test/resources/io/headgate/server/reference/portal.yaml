@@ -22,7 +22,7 @@ hosts:
 pools:
   pages:
     policy: round-robin
-    health: { http: /healthz, timeout: 5s }
+    health: { http: /healthz, timeout: 2s }
     endpoints: { east: ["10.3.1.10:9201", "10.3.1.10:9202", "10.3.1.10:9203"], west: ["10.3.1.10:9204"] }
   checkout:
     endpoints: { east: ["10.3.1.10:9301"], west: ["10.3.1.10:9302"] }
