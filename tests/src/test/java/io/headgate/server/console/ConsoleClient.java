@@ -72,7 +72,10 @@ public final class ConsoleClient implements AutoCloseable {
 
     public ConsoleClient signIn(String token) throws IOException, InterruptedException {
         Page response = send("sign-in", Map.of("token", token), headers());
-        assertThat(response.status).as(response.html).isEqualTo(200);
+        // tests/reference runs without AssertJ.
+        if (response.status != 200) {
+            throw new AssertionError("the sign-in got " + response.status + ": " + response.html);
+        }
         cookie = response.headers.firstValue("Set-Cookie").orElseThrow().split(";", 2)[0];
         key = new JsonMapper().readTree(response.html).path("key").asString();
         return this;

@@ -143,7 +143,16 @@ final class ReferenceIncidents {
     /** Bypasses the staged rollout, which would roll a harmful change back. */
     private void apply(String message) throws IOException {
         RunningStore.Run run = RunningStore.headgate(
-                "apply", "portal.yaml", "--carry", "--emergency", "--message", message, "--wait", "1m", "--timeout", "1m");
+                "apply",
+                "portal.yaml",
+                "--carry",
+                "--emergency",
+                "--message",
+                message,
+                "--wait",
+                "1m",
+                "--timeout",
+                "1m");
         if (run.exitCode() != 0) {
             throw new AssertionError("headgate apply failed: " + run.err());
         }
