@@ -37,6 +37,7 @@ final class PortalTraffic {
     private static final String OFFICE = "10.3.1.10";
     private static final int SLOW_PORT = 9202;
     private static final int USUAL_MILLIS = 20;
+    private static final int CHECKOUT_MILLIS = 400;
     private static final int SLOW_MILLIS = 1_500;
     private static final String WWW = "https://www.example.com";
 
@@ -50,7 +51,8 @@ final class PortalTraffic {
         for (int port : List.of(9201, 9202, 9203, 9204, 9301, 9302, 9303, 9304)) {
             var _ = StubBackend.start(new InetSocketAddress(OFFICE, port), request -> {
                 if (!request.path().equals("/healthz")) {
-                    Thread.sleep(isSlow && port == SLOW_PORT ? SLOW_MILLIS : USUAL_MILLIS);
+                    int usual = port == 9301 || port == 9302 ? CHECKOUT_MILLIS : USUAL_MILLIS;
+                    Thread.sleep(isSlow && port == SLOW_PORT ? SLOW_MILLIS : usual);
                 }
                 return request.path().contains(".") ? Reply.of(404) : Reply.of(200, "ok");
             });

@@ -2,9 +2,11 @@ package io.headgate.console.data;
 
 import io.headgate.configuration.yaml.ProblemCollector;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds the problems of certificate files and managed certificates. Stateless. */
@@ -16,7 +18,8 @@ final class CertificateAttention {
         Predicate<DataRow> isImpaired =
                 row -> row.has("problem") || (row.hasPassed("due", now) && !row.has("machine_role"));
         return Stream.of(
-                        groups(files, isImpaired, "file").map(file -> ofFile(file, now)),
+                        byCertificate(files.stream().filter(isImpaired).toList())
+                                .map(file -> ofFile(file, now)),
                         groups(files, row -> row.flag("machine_is_renewal_failing"), "node")
                                 .map(node -> ofMachine(node, now)),
                         groups(managed, CertificateAttention::isLate, "name").map(name -> ofName(name, now)))
@@ -28,16 +31,29 @@ final class CertificateAttention {
         return RowGroup.of(rows.stream().filter(condition).toList(), key).stream();
     }
 
+    private static Stream<RowGroup> byCertificate(List<DataRow> files) {
+        return files.stream()
+                .collect(Collectors.groupingBy(CertificateAttention::fileName, LinkedHashMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .map(RowGroup::new);
+    }
+
+    /** Each node keeps its copy of a carried file in its own data directory. */
+    private static String fileName(DataRow file) {
+        return file.text("file").replaceFirst("^.*/carried/[0-9a-f]+/", "");
+    }
+
     private static AttentionItem ofFile(RowGroup group, Instant now) {
         DataRow file = group.first();
         boolean hasExpired = file.hasPassed("ends", now);
         StatusLevel level = hasExpired ? StatusLevel.BAD : StatusLevel.WARNING;
         String state = hasExpired ? " has expired" : " expires soon";
         List<String> names = file.texts("names");
-        String subject = names.isEmpty() ? file.text("file") : "for " + ProblemCollector.listed(names);
-        String use = (names.isEmpty() ? "Used by " : file.text("file") + " is used by ") + file.text("use") + " on "
+        String subject = names.isEmpty() ? fileName(file) : "for " + ProblemCollector.listed(names);
+        String use = (names.isEmpty() ? "Used by " : fileName(file) + " is used by ") + file.text("use") + " on "
                 + group.nodes();
-        Href page = Href.to("certificates").with("q", file.text("file"));
+        Href page = Href.to("certificates").with("q", fileName(file));
         if (!file.has("problem")) {
             return new AttentionItem(level, "Certificate " + subject + state, use, page, RunbookSection.CERTIFICATE);
         }

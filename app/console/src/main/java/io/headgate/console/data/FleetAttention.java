@@ -174,7 +174,7 @@ final class FleetAttention {
             String state = problem.startsWith("cannot fetch") ? " cannot fetch its keys" : " has a problem";
             warn(
                     "Authenticator " + failing.text("name") + state,
-                    problem,
+                    problem.replaceFirst("^cannot fetch the provider's keys: ", ""),
                     Href.to("authenticator", failing.text("name")),
                     RunbookSection.AUTHENTICATOR);
         }

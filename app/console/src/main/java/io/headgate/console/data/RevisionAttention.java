@@ -134,7 +134,11 @@ public final class RevisionAttention {
             long calm = later.stream()
                     .filter(rates -> rates.percent(errors) < percent / RISE)
                     .count();
-            if (now.level(errors) != StatusLevel.GOOD
+            // A client that adds requests and gets 4xx for them takes no success from the others.
+            boolean isHarm =
+                    errors == TrafficCount.SERVER_ERRORS || unaffected(later, errors) < unaffected(earlier, errors);
+            if (isHarm
+                    && now.level(errors) != StatusLevel.GOOD
                     && usual < percent / RISE
                     && firstSteps(later).percent(errors) >= percent / 2
                     && calm <= later.size() / 5) {
@@ -150,6 +154,12 @@ public final class RevisionAttention {
                 .map(TrafficSeries.Point::rates)
                 .filter(rates -> !Double.isNaN(rates.rate()))
                 .toList();
+    }
+
+    /** Returns the mean rate of the other responses in the first steps. */
+    private static double unaffected(List<TrafficRates> steps, TrafficCount errors) {
+        TrafficRates sum = firstSteps(steps);
+        return (sum.rate() - sum.rate(errors)) / Math.min(STEPS, steps.size());
     }
 
     private static TrafficRates firstSteps(List<TrafficRates> steps) {

@@ -96,7 +96,7 @@ final class OverviewPage {
                 .add(
                         "Endpoints",
                         Cell.of(fraction(endpoints.available(), endpoints.total()))
-                                .withNote("available"),
+                                .withNote(endpointNote(fleet)),
                         endpointLevel(fleet))
                 .add("Nodes", NodePages.count(fleet, nodes), nodeLevel(fleet, absent));
         return store == null
@@ -123,6 +123,13 @@ final class OverviewPage {
         return fleet.nodes().stream().allMatch(node -> node.isServing() && !node.isSilent())
                 ? StatusLevel.GOOD
                 : StatusLevel.WARNING;
+    }
+
+    private static String endpointNote(FleetSnapshot fleet) {
+        long impaired = fleet.endpoints().stream()
+                .filter(endpoint -> endpoint.level() == StatusLevel.WARNING)
+                .count();
+        return impaired == 0 ? "available" : "available, " + Formats.count(impaired) + " impaired";
     }
 
     /** Returns the level of the worst pool, so that a drained endpoint is no warning. */

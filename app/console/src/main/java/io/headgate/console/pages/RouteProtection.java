@@ -121,7 +121,7 @@ record RouteProtection(PageRequest request, FleetSnapshot fleet) {
     private List<Setting> authentication(RouteConfig route) {
         List<Setting> settings = new ArrayList<>();
         route.filter(AuthRule.class).ifPresent(rule -> {
-            settings.add(new Setting("Authentication rule", Cell.code(AuthenticatorText.rule(rule.condition()))));
+            settings.add(new Setting("Authentication", Cell.code(AuthenticatorText.rule(rule.condition()))));
             rule.condition()
                     .authenticators()
                     .distinct()

@@ -185,6 +185,16 @@ class AttentionRulesTest {
     }
 
     @Test
+    void aRevisionIsNotBlamedForAFloodThatBeganAtTheSameTime() {
+        TrafficRates flood = rates(500, "rejected", 350);
+        List<TrafficSeries.Point> points = List.of(
+                new TrafficSeries.Point(NOW.plusSeconds(30).toEpochMilli(), rates(100, "rejected", 0), List.of()),
+                new TrafficSeries.Point(NOW.plusSeconds(50).toEpochMilli(), flood, List.of()));
+        assertThat(RevisionAttention.onset("pay", flood, points, Duration.ofSeconds(10), revision(7)))
+                .isEmpty();
+    }
+
+    @Test
     void theChangesOfARoutesOwnObjectsAreSuspectedFirstAndThoseOfOthersNever() {
         List<ChangeMark> changes =
                 List.of(revision(9, "hosts/blog"), revision(8, "listeners/web"), revision(7, "pools/pay"));
