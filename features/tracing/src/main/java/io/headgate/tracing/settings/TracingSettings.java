@@ -32,7 +32,11 @@ public record TracingSettings(
     private static final Set<String> STANDARD_METHODS =
             Set.of("CONNECT", "DELETE", "GET", "HEAD", "OPTIONS", "PATCH", "POST", "PUT", "QUERY", "TRACE");
 
-    /** @param detected the attributes of the resource that the configuration and the environment may replace */
+    /**
+     * Evaluates the variables. Reads no file, and never fails.
+     *
+     * @param detected the attributes of the resource that the configuration and the environment may replace
+     */
     public static TracingSettings of(
             TracingConfig config, Map<String, String> environment, Map<String, String> detected) {
         var variables = new OtelVariables(environment);
