@@ -20,6 +20,7 @@
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-etcd</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-sql</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-proxy</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-http</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-configuration</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-auth</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-fleet</artifactId></dependency>

@@ -13,8 +13,11 @@ final class TrafficAttention {
     /** A smaller difference between medians can be the distance to another site. */
     private static final double SLOW_MARGIN_MILLIS = 200;
 
-    /** A median or a share of fewer requests is chance. */
+    /** A median of fewer requests is chance. */
     private static final int MIN_REQUESTS = 5;
+
+    /** Enough to recognize a scanner that has just begun. */
+    private static final int MIN_REJECTIONS = 10;
 
     private final FleetSnapshot fleet;
     private final List<AttentionItem> items = new ArrayList<>();
@@ -129,7 +132,7 @@ final class TrafficAttention {
         double all = rates.rejectedPercent();
         double genuine = errors.isEmpty() ? all : all * sample.genuine().size() / errors.size();
         double percent = 100 * genuine / (100 - all + genuine);
-        if (!(percent > 50) || Math.round(rates.requests() * genuine / 100) < MIN_REQUESTS) {
+        if (!(percent > 50) || Math.round(rates.requests() * genuine / 100) < MIN_REJECTIONS) {
             return Optional.empty();
         }
         String reason = RowGroup.of(sample.genuine(), "status", "reason").stream()

@@ -18,7 +18,6 @@ import io.headgate.console.view.Formats;
 import io.headgate.console.view.PageView;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** One authenticator: what it accepts, its state on each node, and the routes that use it. Stateless. */
 final class AuthenticatorPage {
@@ -49,7 +48,7 @@ final class AuthenticatorPage {
     }
 
     static Optional<AuthenticatorConfig> find(FleetSnapshot fleet, String name) {
-        return Stream.ofNullable(fleet.configuration())
+        return Optional.ofNullable(fleet.configuration()).stream()
                 .flatMap(configuration -> configuration.all(ObjectKind.AUTHENTICATORS).stream())
                 .filter(authenticator -> authenticator.name().equals(name))
                 .findFirst();

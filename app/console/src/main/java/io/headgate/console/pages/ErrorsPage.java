@@ -1,5 +1,6 @@
 package io.headgate.console.pages;
 
+import io.headgate.console.data.AuthenticatorText;
 import io.headgate.console.data.DataRow;
 import io.headgate.console.data.Href;
 import io.headgate.console.data.RecentErrors;
@@ -71,7 +72,12 @@ final class ErrorsPage {
                         row -> Cell.code((row.text("method") + " " + row.text("requested_host") + row.text("path"))
                                         .strip())
                                 .withNote(origin(row.text("client"), row.text("user_name"))))
-                .column("Status", row -> status(row.count("status"), row.text("reason"), row.text("detail")))
+                .column(
+                        "Status",
+                        row -> status(
+                                row.count("status"),
+                                row.text("reason"),
+                                AuthenticatorText.withoutSecrets(row.text("detail"))))
                 .column(
                         "Route",
                         row -> route(row.text("host"), row.text("route")).withNote(row.text("host")))

@@ -157,7 +157,7 @@ record RouteProtection(PageRequest request, FleetSnapshot fleet) {
 
     private Optional<Setting> limit(String name) {
         Cell link = Cell.of(name).linkedTo(Href.to("limit", name));
-        return Stream.ofNullable(fleet.configuration())
+        return Optional.ofNullable(fleet.configuration()).stream()
                 .flatMap(configuration -> configuration.all(ObjectKind.LIMITS).stream())
                 .filter(limit -> limit.name().equals(name))
                 .findFirst()
@@ -208,7 +208,7 @@ record RouteProtection(PageRequest request, FleetSnapshot fleet) {
         List<String> names = route.config().listeners().isEmpty()
                 ? host(route).listeners()
                 : route.config().listeners();
-        return Stream.ofNullable(fleet.configuration())
+        return Optional.ofNullable(fleet.configuration()).stream()
                 .flatMap(configuration -> configuration.listeners().stream())
                 .flatMap(listener -> listener instanceof ListenerConfig.Http http && names.contains(http.name())
                         ? Stream.of(http)
