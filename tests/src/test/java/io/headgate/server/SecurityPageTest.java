@@ -231,6 +231,24 @@ class SecurityPageTest {
                     "AnycastConfigTest theSharedConfigurationCannotNameAddressesOrTheSocket"),
             entry("A rehearsal announces", "AnycastSystemTest theNodeOfARehearsalAnnouncesNothing"),
             entry("An imported restriction", "HaproxyImporterTest aRestrictionThatCannotBeTranslatedDeniesEverything"),
+            entry("The request tail needs", "RequestTailTest onlyAnAdminMayTail"),
+            entry(
+                    "The start and end of each tail",
+                    "FleetTailTest theWatcherIsRemovedWhenTheLastViewerLeavesOrDiesAndEachTailIsAuditedOnce"),
+            entry(
+                    "Tails, spans and recent errors",
+                    "RequestTracingTest aRejectionsDetailReachesOperatorsButNotTheClient"),
+            entry("A client does not get the detailed", "RequestTailTest aRejectionByAuthenticationHasItsCause"),
+            entry("Only `tracing.trusted-clients`", "RequestTracingTest onlyATrustedClientDecidesAboutSampling"),
+            entry(
+                    "Headers and client certificates from",
+                    "TracingSettingsTest credentialsFromTheEnvironmentGoOnlyToItsOwnCollector"),
+            entry(
+                    "A shared configuration cannot send spans",
+                    "BatchExporterTest aSharedEndpointThatResolvesToLoopbackGetsNoRequest"),
+            entry(
+                    "Annotations cannot enable tracing",
+                    "TracingAnnotationsTest anIngressCannotEnableTracingAndIsToldWhy"),
             entry("An applied config", "UnusualTextTest whatWasAppliedIsGotAndAppliedAgainTheSame"),
             entry("User-supplied text", "DisplayTextTest textIsOneLineThatMovesNothingAndStaysAsItIs"),
             entry("Client input never", "MetricsTest aScrapeGivesEveryListedMetricAndNoOther"));

@@ -136,6 +136,7 @@ class CoordinationTableTest {
                 case HEALTH -> judges();
                 case FOLLOW_WRITER -> followsWriter();
                 case START -> starts();
+                case TAIL -> tails();
                 case READ_STALE ->
                     store.begin(IsolationLevel.SERIALIZABLE).get(KEY).isPresent();
                 case READ -> store.get(KEY).isPresent();
@@ -184,6 +185,17 @@ class CoordinationTableTest {
                 hosts: { "*": { routes: [{ respond: { status: 200, body: here } }] } }
                 """, null);
             return node.request("web", "/").body().equals("here");
+        }
+    }
+
+    /** FleetTailSystemTest has the same with a stopped store and a stopped peer. */
+    private static boolean tails() throws Exception {
+        try (var node = new RunningNode()) {
+            node.requireTokens();
+            node.apply("listeners: { web: { bind: '127.0.0.1:80' } }", RunningNode.ANY_PORT);
+            return node.ask("/v1/tail?id=a&last=true", "Authorization", "Bearer admin")
+                            .statusCode()
+                    == 200;
         }
     }
 

@@ -32,6 +32,7 @@ public enum CoordinationTable {
             "the newest record from store, disk or gossip",
             "continues; an isolated site may miss a promotion"),
     START("start a node", "the node's saved configuration", "continues; a node that has never served waits"),
+    TAIL("tail live requests", "polling each node directly", "continues; names the nodes that it cannot reach"),
     READ_STALE(
             "read the store at a revision, or without a quorum",
             "immutable versions of keys",
@@ -189,7 +190,7 @@ public enum CoordinationTable {
     /** What it promises, as far as coordination goes; whether it needs any follows from this. */
     Specification<?, ?> model() {
         return switch (this) {
-            case ROUTE, START, SERVE_MAP, SERVE_CERTIFICATE, RENEW_MACHINE ->
+            case ROUTE, START, TAIL, SERVE_MAP, SERVE_CERTIFICATE, RENEW_MACHINE ->
                 ConsistencyModel.CAUSAL.of(StandardObjects.register(2));
             case HEALTH ->
                 new StateGuarantee<>(

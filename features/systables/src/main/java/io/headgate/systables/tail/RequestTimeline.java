@@ -1,7 +1,7 @@
 package io.headgate.systables.tail;
 
 import io.headgate.proxy.trace.RequestTrace;
-import io.headgate.proxy.trace.TraceRecorder;
+import io.headgate.proxy.trace.StepRecorder;
 import io.headgate.proxy.trace.TraceStep;
 import io.headgate.proxy.upstream.Pool;
 import io.headgate.systables.tail.TailedRequest.Step;
@@ -40,7 +40,7 @@ final class RequestTimeline {
         for (TraceStep step : trace.steps()) {
             switch (step.kind()) {
                 case QUEUE -> {
-                    if (!step.name().equals(TraceRecorder.CONNECTION_QUEUE)) {
+                    if (!step.name().equals(StepRecorder.CONNECTION_QUEUE)) {
                         add("queue", step, step.name());
                     }
                 }

@@ -19,7 +19,7 @@ import io.headgate.proxy.message.RequestHeaderLookup;
 import io.headgate.proxy.route.RouteAction;
 import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.stats.EndpointStats;
-import io.headgate.proxy.trace.TraceRecorder;
+import io.headgate.proxy.trace.StepRecorder;
 import io.headgate.proxy.trace.TraceStep;
 import io.headgate.proxy.upstream.ClientBindings;
 import io.headgate.proxy.upstream.ConnectionPool;
@@ -258,7 +258,7 @@ public final class EndpointSelector {
     }
 
     /** Starts the step of the attempt that {@link #next} has begun, unless {@code recorder} is null. */
-    void record(@Nullable TraceRecorder recorder, TraceStep.Kind kind, RequestMethod method, long nowNanos) {
+    void record(@Nullable StepRecorder recorder, TraceStep.Kind kind, RequestMethod method, long nowNanos) {
         if (recorder != null) {
             recorder.startCall(kind, requirePool().pool(), upstream().endpoint(), method, attempts() - 1, nowNanos);
         }

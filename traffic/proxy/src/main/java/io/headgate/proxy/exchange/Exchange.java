@@ -22,7 +22,7 @@ import io.headgate.proxy.route.Route;
 import io.headgate.proxy.route.RouteAction;
 import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.stats.RouteStats;
-import io.headgate.proxy.trace.TraceRecorder;
+import io.headgate.proxy.trace.StepRecorder;
 import io.headgate.proxy.upstream.TieTable;
 import io.headgate.proxy.upstream.TiedTraffic;
 import io.headgate.proxy.upstream.WorkerPool;
@@ -211,7 +211,7 @@ public final class Exchange {
 
     /** Returns null unless the request is sampled or watched. */
     @Nullable
-    TraceRecorder recorder() {
+    StepRecorder recorder() {
         return record.recorder();
     }
 
@@ -309,7 +309,7 @@ public final class Exchange {
         if (logEntry != null) {
             logEntry.requestId(client, request, idHigh, idLow);
         }
-        TraceRecorder recorder = recorder();
+        StepRecorder recorder = recorder();
         if (recorder != null) {
             recorder.generatedRequestId(idHigh, idLow);
         }
@@ -320,7 +320,7 @@ public final class Exchange {
         if (logEntry != null) {
             logEntry.addRequestBytes(data.readableBytes());
         }
-        TraceRecorder recorder = recorder();
+        StepRecorder recorder = recorder();
         if (recorder != null) {
             recorder.addRequestBytes(data.readableBytes());
         }
@@ -576,7 +576,7 @@ public final class Exchange {
     }
 
     private void recordResponse(long nowNanos) {
-        TraceRecorder recorder = recorder();
+        StepRecorder recorder = recorder();
         if (recorder != null) {
             recorder.responded(nowNanos);
         }
@@ -629,7 +629,7 @@ public final class Exchange {
         if (logEntry != null) {
             logEntry.addResponseBytes(bytes);
         }
-        TraceRecorder recorder = recorder();
+        StepRecorder recorder = recorder();
         if (recorder != null) {
             recorder.addResponseBytes(bytes);
         }

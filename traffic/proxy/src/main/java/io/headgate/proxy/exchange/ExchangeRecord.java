@@ -13,8 +13,8 @@ import io.headgate.proxy.message.TraceContext;
 import io.headgate.proxy.route.Route;
 import io.headgate.proxy.trace.RequestTrace;
 import io.headgate.proxy.trace.RequestWatcher;
+import io.headgate.proxy.trace.StepRecorder;
 import io.headgate.proxy.trace.TracePlan;
-import io.headgate.proxy.trace.TraceRecorder;
 import io.headgate.proxy.trace.TraceSink;
 import io.headgate.proxy.upstream.Pool;
 import io.headgate.proxy.upstream.WorkerPool;
@@ -50,7 +50,7 @@ final class ExchangeRecord {
 
     private boolean isTraced;
     /** Null unless the request is sampled or watched. */
-    private @Nullable TraceRecorder recorder;
+    private @Nullable StepRecorder recorder;
 
     ExchangeRecord(ProxyWorker worker) {
         this.worker = worker;
@@ -85,7 +85,7 @@ final class ExchangeRecord {
         }
         if (sink != null || watcher != null) {
             var trace = new RequestTrace(listener, connection, request, protocol, worker.secretParameters(), context());
-            recorder = new TraceRecorder(trace, route, nowNanos, worker.randomSource(), sink, watcher);
+            recorder = new StepRecorder(trace, route, nowNanos, worker.randomSource(), sink, watcher);
         }
     }
 
@@ -108,7 +108,7 @@ final class ExchangeRecord {
 
     /** Returns null unless the request is sampled or watched. */
     @Nullable
-    TraceRecorder recorder() {
+    StepRecorder recorder() {
         return recorder;
     }
 
@@ -161,7 +161,7 @@ final class ExchangeRecord {
         String pool = workerPool == null ? null : workerPool.pool().name();
         String endpoint = last == null ? null : last.label();
         String userName = user == null || user.name().isEmpty() ? null : user.name();
-        TraceRecorder ended = recorder;
+        StepRecorder ended = recorder;
         if (ended != null) {
             recorder = null;
             ended.forwarded(pool, endpoint);

@@ -17,7 +17,7 @@ import io.headgate.proxy.message.ConnectionAuth;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.route.Route;
-import io.headgate.proxy.trace.TraceRecorder;
+import io.headgate.proxy.trace.StepRecorder;
 import io.headgate.proxy.trace.TraceStep;
 import io.headgate.proxy.upstream.Pool;
 import io.headgate.proxy.upstream.WorkerPool;
@@ -323,7 +323,7 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
         suspended = null;
         cancelSubrequest();
         forwarder.leaveQueue();
-        TraceRecorder recorder = exchange.recorder();
+        StepRecorder recorder = exchange.recorder();
         if (recorder != null) {
             recorder.endCall(nowNanos);
             recorder.endWait(nowNanos);

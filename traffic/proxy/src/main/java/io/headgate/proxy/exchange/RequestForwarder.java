@@ -15,7 +15,7 @@ import io.headgate.proxy.message.RequestHeaderLookup;
 import io.headgate.proxy.message.WebSocketHandshake;
 import io.headgate.proxy.route.Route;
 import io.headgate.proxy.stats.DisconnectReason;
-import io.headgate.proxy.trace.TraceRecorder;
+import io.headgate.proxy.trace.StepRecorder;
 import io.headgate.proxy.trace.TraceStep;
 import io.headgate.proxy.upstream.AttemptFailure;
 import io.headgate.proxy.upstream.ConnectionPool;
@@ -311,7 +311,7 @@ public final class RequestForwarder extends TimerWheel.Timer
             boolean decodesBody) {
         Route.Rewrite rewrite = route.rewrite();
         if (rewrite != null && (rewrite.path() != null || rewrite.prefix() != null || rewrite.query() != null)) {
-            TraceRecorder recorder = exchange.recorder();
+            StepRecorder recorder = exchange.recorder();
             if (recorder != null) {
                 recorder.changeTarget();
             }
@@ -358,7 +358,7 @@ public final class RequestForwarder extends TimerWheel.Timer
 
     /** Records that the request starts to wait, if it is sampled or watched. */
     void recordWait(TraceStep.Kind kind, String name) {
-        TraceRecorder recorder = exchange.recorder();
+        StepRecorder recorder = exchange.recorder();
         if (recorder != null) {
             recorder.startWait(kind, name, System.nanoTime());
         }
@@ -511,7 +511,7 @@ public final class RequestForwarder extends TimerWheel.Timer
     @Override
     public void waiting(ConnectionPool upstream) {
         queuedAt = upstream;
-        recordWait(TraceStep.Kind.QUEUE, TraceRecorder.CONNECTION_QUEUE);
+        recordWait(TraceStep.Kind.QUEUE, StepRecorder.CONNECTION_QUEUE);
         pauseRequest();
     }
 
@@ -529,7 +529,7 @@ public final class RequestForwarder extends TimerWheel.Timer
         state = State.SENT;
         wasSent = true;
         ByteBuf bytes = head.forAttempt(/* isFirst= */ selector.attempts() == 1, retryState.isLast());
-        TraceRecorder recorder = exchange.recorder();
+        StepRecorder recorder = exchange.recorder();
         if (recorder != null) {
             head.setSpanId(bytes, recorder.callSent(System.nanoTime()));
         }
@@ -580,7 +580,7 @@ public final class RequestForwarder extends TimerWheel.Timer
         String reason = selector.upstream().reasonFor(failure);
         boolean connectTimedOut = timedOut || selector.upstream().lastConnectTimedOut();
         String detail = selector.upstream().describe(failure, timedOut);
-        TraceRecorder recorder = exchange.recorder();
+        StepRecorder recorder = exchange.recorder();
         if (recorder != null) {
             recorder.failCall(reason, detail, nowNanos);
         }
@@ -861,7 +861,7 @@ public final class RequestForwarder extends TimerWheel.Timer
         headLatencyNanos = nowNanos - attemptStartNanos;
         endpointStatus = code;
         selector.responded(response);
-        TraceRecorder recorder = exchange.recorder();
+        StepRecorder recorder = exchange.recorder();
         if (recorder != null) {
             recorder.callResponded(code, nowNanos);
         }
@@ -923,7 +923,7 @@ public final class RequestForwarder extends TimerWheel.Timer
     /** Detaches from the upstream stream, and reports the attempt's outcome according to the response status. */
     private void completeAttempt(long nowNanos) {
         stream = null;
-        TraceRecorder recorder = exchange.recorder();
+        StepRecorder recorder = exchange.recorder();
         if (recorder != null) {
             recorder.endCall(nowNanos);
         }

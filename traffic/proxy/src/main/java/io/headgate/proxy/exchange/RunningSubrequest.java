@@ -5,7 +5,7 @@ import io.headgate.http.ResponseHead;
 import io.headgate.proxy.filter.Subrequest;
 import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.TraceContext;
-import io.headgate.proxy.trace.TraceRecorder;
+import io.headgate.proxy.trace.StepRecorder;
 import io.headgate.proxy.trace.TraceStep;
 import io.headgate.proxy.upstream.AttemptFailure;
 import io.headgate.proxy.upstream.UpstreamStream;
@@ -24,7 +24,7 @@ final class RunningSubrequest extends SecondaryRequest {
     private final long deadlineNanos;
     // Those of the client's request, with which the subrequest ends at the latest.
     private final @Nullable TraceContext trace;
-    private final @Nullable TraceRecorder recorder;
+    private final @Nullable StepRecorder recorder;
 
     /** Null unless the handler wants the body. */
     private @Nullable ByteSink body;
@@ -33,7 +33,7 @@ final class RunningSubrequest extends SecondaryRequest {
     private boolean isFinished;
 
     /** @param chain the client's request, which is needed only during this call */
-    RunningSubrequest(ProxyWorker worker, Subrequest request, FilterChain chain, @Nullable TraceRecorder recorder) {
+    RunningSubrequest(ProxyWorker worker, Subrequest request, FilterChain chain, @Nullable StepRecorder recorder) {
         super(worker);
         this.recorder = recorder;
         trace = chain.traceContext();

@@ -20,7 +20,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The record of one HTTP request. Immutable once its {@link TraceRecorder} has handed it over. Texts from the client
+ * The record of one HTTP request. Immutable once its {@link StepRecorder} has handed it over. Texts from the client
  * are truncated and may contain any character. It refers to the configuration, so it should not be kept for long.
  */
 public final class RequestTrace {

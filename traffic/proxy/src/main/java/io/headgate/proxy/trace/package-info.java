@@ -2,7 +2,7 @@
  * Records where the time of a request went, for OpenTelemetry traces and for the request tail.
  *
  * <p>A {@code TracePlan} gives each request a trace context and decides whether it is sampled. A request that is
- * sampled, or that a {@code RequestWatcher} wants, gets a {@code TraceRecorder}. When the request ends, the recorder
+ * sampled, or that a {@code RequestWatcher} wants, gets a {@code StepRecorder}. When the request ends, the recorder
  * passes its {@code RequestTrace} to the plan's {@code TraceSink} and to the watcher, which read it on their own
  * threads.
  *

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A request has at most one call, which is an attempt or a subrequest, and one wait in progress. Starting a step
  * ends the previous one of its sort, and the end of the request ends both. All times are monotonic.
  */
-public final class TraceRecorder {
+public final class StepRecorder {
     /** The name of the step in which an attempt waits for a connection of its pool. */
     public static final String CONNECTION_QUEUE = "connection";
 
@@ -37,7 +37,7 @@ public final class TraceRecorder {
      * @param sink null unless the request is sampled
      * @param watcher null unless it wants the request
      */
-    public TraceRecorder(
+    public StepRecorder(
             RequestTrace trace,
             @Nullable Route route,
             long startNanos,
