@@ -249,6 +249,10 @@ class SecurityPageTest {
             entry(
                     "Annotations cannot enable tracing",
                     "TracingAnnotationsTest anIngressCannotEnableTracingAndIsToldWhy"),
+            entry(
+                    "A shared configuration takes a collector",
+                    "TracingConfigTest aSharedConfigurationTakesSecretsOnlyFromFiles"),
+            entry("A collector's error", "BatchExporterTest rejectedSpansAreNotRetriedAndTheProblemShowsNoSecret"),
             entry("An applied config", "UnusualTextTest whatWasAppliedIsGotAndAppliedAgainTheSame"),
             entry("User-supplied text", "DisplayTextTest textIsOneLineThatMovesNothingAndStaysAsItIs"),
             entry("Client input never", "MetricsTest aScrapeGivesEveryListedMetricAndNoOther"));

@@ -102,6 +102,9 @@ public final class ErrorText {
             // The JDK's HTTP client reports a refused connection as caused by a closed channel.
             return !(outer instanceof ConnectException && cause instanceof ClosedChannelException);
         }
+        if (outer instanceof PortUnreachableException) {
+            return false; // Netty adds the system's error, which speaks of a connection.
+        }
         if (outer instanceof CertPathValidatorException invalid) {
             return !isUntrusted(invalid);
         }

@@ -37,6 +37,8 @@ public final class TraceContext {
     private long parentSpanId;
     private long spanId;
     private int flags;
+    /** Whether the request has a valid {@code tracestate}, which is meaningless in another trace. */
+    private boolean keepsState;
 
     /** Joins the trace of a request. Returns false unless it has exactly one valid {@code traceparent}. */
     public boolean join(RequestHead request) {
@@ -49,6 +51,7 @@ public final class TraceContext {
                 return false;
             }
         }
+        keepsState = TraceStateSyntax.isValid(request);
         return join(request.bytes(), request.valueStart(first), request.valueEnd(first));
     }
 
@@ -99,6 +102,7 @@ public final class TraceContext {
         traceIdLow = validId(randomLow);
         parentSpanId = 0;
         flags = 0;
+        keepsState = false;
     }
 
     /** Starts Headgate's own span, after {@link #startTrace} or a successful {@code join}. */
@@ -134,14 +138,9 @@ public final class TraceContext {
         return (flags & SAMPLED) != 0;
     }
 
-    /** Returns whether the caller's {@code tracestate} is passed on. It is meaningless in another trace. */
-    public boolean keepsState() {
-        return parentSpanId != 0;
-    }
-
     /** Returns the request's {@code tracestate}; null if there is none, or if it is dropped or too long to record. */
     public @Nullable String state(RequestHead request) {
-        int first = keepsState() ? request.find(HeaderId.TRACESTATE) : -1;
+        int first = keepsState ? request.find(HeaderId.TRACESTATE) : -1;
         if (first < 0) {
             return null;
         }
@@ -230,7 +229,7 @@ public final class TraceContext {
 
     /** Returns whether a client's header must not be forwarded beside this context. */
     public boolean replaces(int headerId) {
-        return headerId == HeaderId.TRACEPARENT || (headerId == HeaderId.TRACESTATE && !keepsState());
+        return headerId == HeaderId.TRACEPARENT || (headerId == HeaderId.TRACESTATE && !keepsState);
     }
 
     private static int indexOf(byte[] in, int from, char wanted) {

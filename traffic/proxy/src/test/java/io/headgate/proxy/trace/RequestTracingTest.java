@@ -169,6 +169,27 @@ final class RequestTracingTest {
     }
 
     @Test
+    void onlyAValidStateIsForwarded() throws Exception {
+        proxy.serve(SnapshotBuilder.to(endpoint));
+        trace(1);
+        String lines = "traceparent: " + PARENT + "01\r\ntracestate: a=1\r\ntracestate: ";
+
+        for (String valid : List.of("", "1b@c/d= x y,\t,e=2", "b=2,".repeat(31))) {
+            assertThat(forwarded(lines + valid + "\r\n").field("tracestate"))
+                    .as(valid)
+                    .isPresent();
+            assertThat(next(sampled).traceState()).startsWith("a=1");
+        }
+        for (String invalid : List.of("B=2", "@b=2", "b =2", "b", "b=", "b=2=3", "b=2,".repeat(32))) {
+            Message received = forwarded(lines + invalid + "\r\n");
+
+            assertThat(received.field("tracestate")).as(invalid).isEmpty();
+            assertThat(parentOf(received)).contains(TRACE);
+            assertThat(next(sampled).traceState()).isNull();
+        }
+    }
+
+    @Test
     void aRoutesOwnSettingsOverrideTheNodes() throws Exception {
         String lines = "traceparent: " + PARENT + "01\r\n";
         proxy.proxy().traceBy(new TracePlan(sink, 0, /* isOptIn= */ true, /* restarts= */ false, CidrSet.NONE));
