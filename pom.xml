@@ -104,6 +104,9 @@
     <grpc.version>1.84.3</grpc.version>
     <!-- What grpc-java is built and tested with. -->
     <protobuf.version>3.25.9</protobuf.version>
+    <opentelemetry.version>1.66.0</opentelemetry.version>
+    <!-- Generated for protobuf 3; current releases need protobuf 4. -->
+    <opentelemetry-proto.version>1.3.2-alpha</opentelemetry-proto.version>
     <!-- What grpc-java's and Guava's newest agree on; their own poms do not. -->
     <error-prone-annotations.version>2.50.0</error-prone-annotations.version>
     <guava.version>33.6.0-jre</guava.version>
@@ -229,6 +232,10 @@
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-tests</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>tools.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-sdk</artifactId><version>${opentelemetry.version}</version></dependency>
+      <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-otlp</artifactId><version>${opentelemetry.version}</version></dependency>
+      <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-sender-jdk</artifactId><version>${opentelemetry.version}</version></dependency>
+      <dependency><groupId>io.opentelemetry.proto</groupId><artifactId>opentelemetry-proto</artifactId><version>${opentelemetry-proto.version}</version></dependency>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><version>${protobuf.version}</version></dependency>
