@@ -253,6 +253,10 @@ class SecurityPageTest {
                     "A shared configuration takes a collector",
                     "TracingConfigTest aSharedConfigurationTakesSecretsOnlyFromFiles"),
             entry("A collector's error", "BatchExporterTest rejectedSpansAreNotRetriedAndTheProblemShowsNoSecret"),
+            entry("A route's page", "ConsoleProtectionTest aRouteShowsItsAuthenticationLimitsAndTlsButNoSecret"),
+            entry(
+                    "The console lists and bans",
+                    "ConsoleProtectionTest keysWithOnePrefixHaveARowEachAndAreBannedFromThePageOfTheirPlan"),
             entry("An applied config", "UnusualTextTest whatWasAppliedIsGotAndAppliedAgainTheSame"),
             entry("User-supplied text", "DisplayTextTest textIsOneLineThatMovesNothingAndStaysAsItIs"),
             entry("Client input never", "MetricsTest aScrapeGivesEveryListedMetricAndNoOther"));

@@ -1,5 +1,6 @@
 package io.headgate.bench.store;
 
+import io.headgate.bench.load.ProtoReader;
 import io.headgate.bench.process.BenchFailure;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.headgate.bench.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.bench.load.ProtoReader;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

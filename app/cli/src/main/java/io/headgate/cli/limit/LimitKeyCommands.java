@@ -115,7 +115,10 @@ final class LimitKeyCommands {
     /** {@code headgate limit ban}. */
     @Command(
             name = "ban",
-            description = "Reject all requests of a rate limit's key for some time, on all nodes.",
+            description = {
+                "Reject all requests of a rate limit's key for some time, on all nodes.",
+                "KEY may also be a fingerprint from headgate limit top."
+            },
             mixinStandardHelpOptions = true)
     static final class BanKey extends KeyCommand {
         @Option(

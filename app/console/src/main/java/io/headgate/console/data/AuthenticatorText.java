@@ -6,31 +6,23 @@ import io.headgate.configuration.auth.JwtConfig;
 import io.headgate.configuration.auth.OidcConfig;
 import io.headgate.configuration.filter.auth.AuthCondition;
 import io.headgate.configuration.model.AuthenticatorConfig;
+import io.headgate.configuration.tls.HttpUrls;
 import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.http.ValueMatch;
 import io.headgate.proxy.message.CidrSet;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Describes authenticators and the rules of routes, without any secret. Stateless. */
 public final class AuthenticatorText {
-    private static final Pattern USER_INFO = Pattern.compile("(https?://)[^/@\\s]*@");
-    private static final Pattern QUERY = Pattern.compile("(https?://[^?\\s]*)\\?\\S*?(?=[:.,]?(\\s|$))");
-
     private static final int MAX_NETWORKS = 8;
 
     private AuthenticatorText() {}
 
-    /** Masks the credentials and the query of each URL in a text. */
-    public static String withoutSecrets(String text) {
-        return QUERY.matcher(USER_INFO.matcher(text).replaceAll("$1***@")).replaceAll("$1?***");
-    }
-
     /** Returns what an authenticator accepts, such as {@code Bearer tokens of https://id.example for orders}. */
     public static String credentials(AuthenticatorConfig config) {
-        return withoutSecrets(
+        return HttpUrls.withoutSecrets(
                 switch (config) {
                     case JwtConfig jwt ->
                         "Bearer tokens of " + jwt.issuer()
@@ -44,7 +36,7 @@ public final class AuthenticatorText {
 
     /** Returns what it verifies them with. */
     public static String source(AuthenticatorConfig config) {
-        return withoutSecrets(
+        return HttpUrls.withoutSecrets(
                 switch (config) {
                     case JwtConfig jwt -> keys(jwt.keys());
                     case OidcConfig oidc -> "client " + oidc.client().id();

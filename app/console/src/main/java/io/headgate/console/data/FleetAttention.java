@@ -2,6 +2,7 @@ package io.headgate.console.data;
 
 import io.headgate.configuration.model.SiteConfig;
 import io.headgate.configuration.model.SiteDrain;
+import io.headgate.configuration.tls.HttpUrls;
 import io.headgate.configuration.yaml.ProblemCollector;
 import java.time.Duration;
 import java.time.Instant;
@@ -170,7 +171,7 @@ final class FleetAttention {
 
     private void checkAuthenticators() {
         for (RowGroup failing : groups("authenticators", row -> row.flag("has_problem"), "name")) {
-            String problem = AuthenticatorText.withoutSecrets(failing.text("problem"));
+            String problem = HttpUrls.withoutSecrets(failing.text("problem"));
             String state = problem.startsWith("cannot fetch") ? " cannot fetch its keys" : " has a problem";
             warn(
                     "Authenticator " + failing.text("name") + state,

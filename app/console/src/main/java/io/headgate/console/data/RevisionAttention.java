@@ -25,6 +25,9 @@ public final class RevisionAttention {
     private static final int MAX_ROUTES = 4;
     private static final int MAX_CHANGES = 10;
 
+    /** After this time, requests for a removed path are more likely stale links than an incident. */
+    private static final Duration UNROUTED_AGE = Duration.ofHours(1);
+
     /** The number of a chart's steps that are compared on each side of a change. */
     private static final int STEPS = 3;
 
@@ -41,6 +44,49 @@ public final class RevisionAttention {
     private RevisionAttention() {}
 
     public static List<AttentionItem> of(FleetSnapshot fleet, ConsoleData data, Instant now)
+            throws InterruptedException {
+        List<AttentionItem> items = new ArrayList<>(ofRoutes(fleet, data, now));
+        List<RowGroup> hosts = unroutedHosts(fleet.errors().lastMinute());
+        List<ChangeMark> marks = hosts.isEmpty() ? null : data.marks().value();
+        if (marks != null) {
+            hosts.forEach(host -> unrouted(host, marks, now).ifPresent(items::add));
+        }
+        return items;
+    }
+
+    /** Groups the recent requests without a route by their host. A deleted route has no counters that could rise. */
+    static List<RowGroup> unroutedHosts(List<DataRow> errors) {
+        List<DataRow> unrouted = errors.stream()
+                .filter(row -> row.text("reason").matches("no-route|no-host"))
+                .toList();
+        return RowGroup.of(RejectionSample.of(unrouted).genuine(), "requested_host").stream()
+                .filter(host -> host.rows().size() >= RecentErrors.THRESHOLD)
+                .toList();
+    }
+
+    /** Returns an item if a recent change has edited or deleted the host for which requests find no route. */
+    static Optional<AttentionItem> unrouted(RowGroup requests, List<ChangeMark> changes, Instant now) {
+        String host = requests.text("requested_host");
+        String name = host.toLowerCase(Locale.ROOT);
+        Set<String> objects = new HashSet<>(List.of("hosts/" + name, "hosts/*" + name.replaceFirst("^[^.]*", "")));
+        return changes.stream()
+                .filter(change -> change.time().isAfter(now.minus(UNROUTED_AGE))
+                        && change.objects().stream().anyMatch(objects::contains))
+                .findFirst()
+                .map(change -> new AttentionItem(
+                        StatusLevel.WARNING,
+                        "Requests for " + host + " match no route, and " + revision(change) + " changed that host",
+                        "At least " + requests.rows().size() + " in the last minute, the latest for "
+                                + requests.first().text("path"),
+                        change.link(),
+                        RunbookSection.BAD_CHANGE));
+    }
+
+    private static String revision(ChangeMark change) {
+        return change.title().replaceFirst(":.*", "").toLowerCase(Locale.ROOT);
+    }
+
+    private static List<AttentionItem> ofRoutes(FleetSnapshot fleet, ConsoleData data, Instant now)
             throws InterruptedException {
         List<RouteSummary> failing = fleet.findRoutes("").stream()
                 .takeWhile(route -> route.level() != StatusLevel.GOOD)
@@ -171,10 +217,10 @@ public final class RevisionAttention {
         String kind = errors == TrafficCount.REJECTED
                 ? "Rejections"
                 : errors == TrafficCount.SERVER_ERRORS ? "5xx responses" : "4xx responses";
-        String revision = change.title().replaceFirst(":.*", "").toLowerCase(Locale.ROOT);
+
         return new AttentionItem(
                 now.level(errors),
-                "Errors of route " + route + " began with " + revision,
+                "Errors of route " + route + " began with " + revision(change),
                 kind + " rose from " + Math.round(usual) + "% to " + Math.round(now.percent(errors)) + "%"
                         + (change.objects().isEmpty()
                                 ? ""

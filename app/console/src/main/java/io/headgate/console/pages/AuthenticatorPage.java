@@ -3,6 +3,7 @@ package io.headgate.console.pages;
 import io.headgate.configuration.filter.auth.AuthRule;
 import io.headgate.configuration.model.AuthenticatorConfig;
 import io.headgate.configuration.model.ObjectKind;
+import io.headgate.configuration.tls.HttpUrls;
 import io.headgate.console.data.AuthenticatorText;
 import io.headgate.console.data.DataRow;
 import io.headgate.console.data.FleetSnapshot;
@@ -56,7 +57,7 @@ final class AuthenticatorPage {
 
     /** Returns the worst state among rows of the table {@code authenticators}. */
     static Cell state(List<DataRow> nodes) {
-        String problem = AuthenticatorText.withoutSecrets(new RowGroup(nodes).anyText("problem"));
+        String problem = HttpUrls.withoutSecrets(new RowGroup(nodes).anyText("problem"));
         if (problem.isEmpty()) {
             return nodes.isEmpty() ? Cell.UNKNOWN : Cell.badge(StatusLevel.GOOD, "working");
         }

@@ -1,7 +1,7 @@
 package io.headgate.console.pages;
 
+import io.headgate.configuration.tls.HttpUrls;
 import io.headgate.configuration.yaml.ProblemCollector;
-import io.headgate.console.data.AuthenticatorText;
 import io.headgate.console.data.DataRow;
 import io.headgate.console.data.FleetSnapshot;
 import io.headgate.console.data.Href;
@@ -65,8 +65,7 @@ final class ErrorReasons {
                 .distinct()
                 .toList());
         String note = Stream.of(
-                        AuthenticatorText.withoutSecrets(errors.text("detail")),
-                        endpoints.isEmpty() ? "" : "at " + endpoints)
+                        HttpUrls.withoutSecrets(errors.text("detail")), endpoints.isEmpty() ? "" : "at " + endpoints)
                 .filter(part -> !part.isEmpty())
                 .collect(Collectors.joining("; "));
         return Cell.of(reason.startsWith("status-") ? "from the endpoint" : reason)

@@ -1,6 +1,6 @@
 package io.headgate.console.pages;
 
-import io.headgate.console.data.AuthenticatorText;
+import io.headgate.configuration.tls.HttpUrls;
 import io.headgate.console.data.DataRow;
 import io.headgate.console.data.Href;
 import io.headgate.console.data.RecentErrors;
@@ -75,9 +75,7 @@ final class ErrorsPage {
                 .column(
                         "Status",
                         row -> status(
-                                row.count("status"),
-                                row.text("reason"),
-                                AuthenticatorText.withoutSecrets(row.text("detail"))))
+                                row.count("status"), row.text("reason"), HttpUrls.withoutSecrets(row.text("detail"))))
                 .column(
                         "Route",
                         row -> route(row.text("host"), row.text("route")).withNote(row.text("host")))

@@ -2,6 +2,7 @@ package io.headgate.console.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.configuration.tls.HttpUrls;
 import io.headgate.etcd.EtcdProto.StatusResponse;
 import io.headgate.systables.SystemColumn;
 import io.headgate.systables.TrafficCount;
@@ -203,6 +204,34 @@ class AttentionRulesTest {
     }
 
     @Test
+    void requestsWithoutARouteAreAProblemOnlyAfterAChangeOfTheirHost() {
+        IntFunction<DataRow> unrouted = i -> row(
+                "user_name",
+                "client",
+                "192.0.2." + i,
+                "reason",
+                "no-route",
+                "path",
+                "/pay",
+                "requested_host",
+                "A.shop.test");
+        RowGroup requests = RevisionAttention.unroutedHosts(
+                        IntStream.range(0, 5).mapToObj(unrouted).toList())
+                .getFirst();
+        List<ChangeMark> changes = List.of(revision(8, "hosts/blog.test"), revision(7, "hosts/*.shop.test"));
+        Instant soon = NOW.plusSeconds(60);
+
+        assertThat(RevisionAttention.unrouted(requests, changes, soon).map(AttentionItem::title))
+                .contains("Requests for A.shop.test match no route, and revision 7 changed that host");
+        assertThat(RevisionAttention.unrouted(requests, changes.subList(0, 1), soon))
+                .isEmpty();
+        assertThat(RevisionAttention.unrouted(requests, changes, soon.plus(Duration.ofHours(2))))
+                .isEmpty();
+        assertThat(RevisionAttention.unroutedHosts(errors(20, "192.0.2.1", "no-route", i -> "/scan/" + i)))
+                .isEmpty();
+    }
+
+    @Test
     void anExpiredIntermediateIsNamed() {
         DataRow file = row(
                 "machine_role machine_is_renewal_failing",
@@ -262,7 +291,7 @@ class AttentionRulesTest {
 
     @Test
     void theUrlsInAnAuthenticatorsProblemLoseTheirSecrets() {
-        assertThat(AuthenticatorText.withoutSecrets("cannot fetch https://me:pw@id.example/keys?key=a.b: status 404"))
+        assertThat(HttpUrls.withoutSecrets("cannot fetch https://me:pw@id.example/keys?key=a.b: status 404"))
                 .isEqualTo("cannot fetch https://***@id.example/keys?***: status 404");
     }
 }

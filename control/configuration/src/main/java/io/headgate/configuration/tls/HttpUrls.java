@@ -14,7 +14,15 @@ public final class HttpUrls {
     private static final int MAX_LENGTH = 2_048;
     private static final int MAX_PORT = 65_535;
 
+    private static final Pattern USER_INFO = Pattern.compile("(https?://)[^/@\\s]*@");
+    private static final Pattern QUERY = Pattern.compile("(https?://[^?\\s]*)\\?\\S*?(?=[:.,]?(\\s|$))");
+
     private HttpUrls() {}
+
+    /** Masks the credentials and the query of each URL in a text. */
+    public static String withoutSecrets(String text) {
+        return QUERY.matcher(USER_INFO.matcher(text).replaceAll("$1***@")).replaceAll("$1?***");
+    }
 
     public static @Nullable URI read(YamlValue value, String expected) {
         String text = value.text(new TextRule(WITHOUT_CREDENTIALS_OR_FRAGMENT, MAX_LENGTH, expected));

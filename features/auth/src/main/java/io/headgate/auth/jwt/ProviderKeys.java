@@ -161,9 +161,11 @@ public final class ProviderKeys implements AutoCloseable {
                 keys = fetched;
             }
             // An empty set counts, because it is how a provider withdraws its last key.
-            problem = fetched.isEmpty() ? url + " has no usable signing key, so all tokens are rejected" : null;
+            problem = fetched.isEmpty()
+                    ? HttpUrls.withoutSecrets(url.toString()) + " has no usable signing key, so all tokens are rejected"
+                    : null;
         } catch (IOException e) {
-            problem = "cannot fetch the provider's keys: " + ErrorText.of(e) + ". "
+            problem = "cannot fetch the provider's keys: " + HttpUrls.withoutSecrets(ErrorText.of(e)) + ". "
                     + (keys == null ? "Nobody can authenticate until that works." : "The last keys stay in use.");
         }
     }
