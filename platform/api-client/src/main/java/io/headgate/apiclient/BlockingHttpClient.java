@@ -15,14 +15,17 @@ import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpResponse.BodySubscribers;
 import java.net.http.HttpTimeoutException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +77,10 @@ public final class BlockingHttpClient implements AutoCloseable {
         }
     }
 
+    /** A response with any status and a binary body. A header that it lacks is empty. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record BinaryResponse(int status, String contentType, String retryAfter, byte[] body) {}
+
     /** @param tls called for the first HTTPS request, so plain HTTP works on a machine without CA certificates */
     public BlockingHttpClient(
             FileReloader.Loader<SSLContext> tls,
@@ -95,6 +102,40 @@ public final class BlockingHttpClient implements AutoCloseable {
         return new Response(response.statusCode(), response.body());
     }
 
+    /** Posts {@code body} without copying it. After a failure, the client may still read it. */
+    public BinaryResponse post(URI url, Map<String, String> headers, ByteBuffer body, Duration timeout, int maxBytes)
+            throws IOException {
+        HttpResponse<byte[]> response = exchange(
+                build(url, headers, "POST", BodyPublishers.fromPublisher(inOnePiece(body), body.remaining())),
+                timeout,
+                BodyHandlers.limiting(BodyHandlers.ofByteArray(), maxBytes));
+        return new BinaryResponse(
+                response.statusCode(),
+                response.headers().firstValue("content-type").orElse(""),
+                response.headers().firstValue("retry-after").orElse(""),
+                response.body());
+    }
+
+    /** The JDK's publisher copies pieces of 16 KiB, and runs a task for each. */
+    private static Flow.Publisher<ByteBuffer> inOnePiece(ByteBuffer body) {
+        return subscriber -> subscriber.onSubscribe(new Flow.Subscription() {
+            private final AtomicBoolean isDone = new AtomicBoolean();
+
+            @Override
+            public void request(long count) {
+                if (!isDone.getAndSet(true)) {
+                    subscriber.onNext(body.duplicate());
+                    subscriber.onComplete();
+                }
+            }
+
+            @Override
+            public void cancel() {
+                isDone.set(true);
+            }
+        });
+    }
+
     /** Sends a request that a library has built. The body of the result is in memory. */
     public HttpResponse<InputStream> send(HttpRequest request, Duration timeout, int maxBytes) throws IOException {
         BodyHandler<InputStream> buffered =
@@ -110,11 +151,16 @@ public final class BlockingHttpClient implements AutoCloseable {
     }
 
     private static HttpRequest build(Request request) throws IOException {
+        return build(request.url(), request.headers(), request.method(), BodyPublishers.ofString(request.body()));
+    }
+
+    private static HttpRequest build(
+            URI url, Map<String, String> headers, String method, HttpRequest.BodyPublisher body) throws IOException {
         try {
-            HttpRequest.Builder builder = HttpRequest.newBuilder(request.url()).header("User-Agent", "headgate");
-            request.headers().forEach(builder::setHeader);
-            if (!request.method().equals("GET")) {
-                builder.method(request.method(), BodyPublishers.ofString(request.body()));
+            HttpRequest.Builder builder = HttpRequest.newBuilder(url).header("User-Agent", "headgate");
+            headers.forEach(builder::setHeader);
+            if (!method.equals("GET")) {
+                builder.method(method, body);
             }
             return builder.build();
         } catch (IllegalArgumentException _) {

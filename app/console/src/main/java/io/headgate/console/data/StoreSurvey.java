@@ -78,7 +78,7 @@ public record StoreSurvey(
             if (previous == null) {
                 throw e;
             }
-            return previous.withoutResponses(String.valueOf(e.getMessage()), now);
+            return previous.withoutResponses(ErrorText.of(e), now);
         }
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<CompletableFuture<MemberStatus>> statuses = members.stream()

@@ -53,6 +53,8 @@ final class MisspeltKeyTest {
             "networks",
             "overrides",
             "pins",
+            "resource",
+            "attributes",
             "zones",
             "records",
             "types",

@@ -13,17 +13,13 @@ import io.headgate.tracing.settings.CollectorSettings;
 import io.headgate.tracing.settings.CollectorTls;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Flow;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /** OTLP/HTTP with binary protobuf, over HTTP/1.1. Thread-safe. */
 final class OtlpHttpTransport implements OtlpTransport {
@@ -32,9 +28,15 @@ final class OtlpHttpTransport implements OtlpTransport {
 
     private final CollectorSettings collector;
     private final BlockingHttpClient client;
+    private final Map<String, String> headers;
 
     OtlpHttpTransport(CollectorSettings collector, OutboundProxySource proxy) {
         this.collector = collector;
+        headers = new HashMap<>(collector.headers());
+        headers.put("content-type", PROTOBUF);
+        if (collector.compression() == CollectorConfig.Compression.GZIP) {
+            headers.put("content-encoding", "gzip");
+        }
         client = new BlockingHttpClient(
                 () -> {
                     CollectorTls.Loaded tls =
@@ -49,7 +51,7 @@ final class OtlpHttpTransport implements OtlpTransport {
     @Override
     public ExportResult send(SpanBatch batch) {
         try {
-            return result(client.send(request(batch), collector.timeout(), MAX_RESPONSE_BYTES));
+            return result(client.post(collector.url(), headers, body(batch), collector.timeout(), MAX_RESPONSE_BYTES));
         } catch (HttpCallException e) {
             String problem = ErrorText.of(e);
             return e.kind() == HttpCallException.Kind.TOO_LARGE
@@ -60,49 +62,20 @@ final class OtlpHttpTransport implements OtlpTransport {
         }
     }
 
-    private HttpRequest request(SpanBatch batch) throws IOException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(collector.url())
-                .header("Content-Type", PROTOBUF)
-                .header("User-Agent", "headgate");
-        collector.headers().forEach(request::setHeader);
+    private ByteBuffer body(SpanBatch batch) throws IOException {
         if (collector.compression() == CollectorConfig.Compression.NONE) {
-            return request.POST(body(batch.buffer(), batch.sizeBytes())).build();
+            return ByteBuffer.wrap(batch.buffer(), 0, batch.sizeBytes());
         }
         var compressed = new ByteArrayOutputStream();
         try (OutputStream gzip = OtlpTransport.gzip(compressed)) {
             gzip.write(batch.buffer(), 0, batch.sizeBytes());
         }
-        return request.header("Content-Encoding", "gzip")
-                .POST(body(compressed.toByteArray(), compressed.size()))
-                .build();
+        return ByteBuffer.wrap(compressed.toByteArray());
     }
 
-    /** Publishes the bytes in one piece. The JDK's publisher copies pieces of 16 KiB, and runs a task for each. */
-    private static HttpRequest.BodyPublisher body(byte[] bytes, int length) {
-        Flow.Publisher<ByteBuffer> whole = subscriber -> subscriber.onSubscribe(new Flow.Subscription() {
-            private final AtomicBoolean isDone = new AtomicBoolean();
-
-            @Override
-            public void request(long count) {
-                if (!isDone.getAndSet(true)) {
-                    subscriber.onNext(ByteBuffer.wrap(bytes, 0, length));
-                    subscriber.onComplete();
-                }
-            }
-
-            @Override
-            public void cancel() {
-                isDone.set(true);
-            }
-        });
-        return BodyPublishers.fromPublisher(whole, length);
-    }
-
-    private static ExportResult result(HttpResponse<InputStream> response) throws IOException {
-        boolean isProtobuf =
-                response.headers().firstValue("content-type").orElse("").startsWith(PROTOBUF);
-        byte[] body = isProtobuf ? response.body().readAllBytes() : new byte[0];
-        int status = response.statusCode();
+    private static ExportResult result(BlockingHttpClient.BinaryResponse response) {
+        byte[] body = response.contentType().startsWith(PROTOBUF) ? response.body() : new byte[0];
+        int status = response.status();
         if (status / 100 == 2) {
             return new ExportResult.Accepted(OtlpResponses.partialSuccess(body));
         }
@@ -111,8 +84,7 @@ final class OtlpHttpTransport implements OtlpTransport {
         if (!RETRYABLE.contains(status)) {
             return new ExportResult.Rejected(problem);
         }
-        long delayNanos =
-                RetryAfter.nanos(response.headers().firstValue("retry-after").orElse(""));
+        long delayNanos = RetryAfter.nanos(response.retryAfter());
         return new ExportResult.Retryable(problem, Duration.ofNanos(delayNanos));
     }
 
