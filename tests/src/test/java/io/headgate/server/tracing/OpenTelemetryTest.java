@@ -262,6 +262,23 @@ final class OpenTelemetryTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"13, INTERNAL, true", "5, NOT_FOUND, false"})
+    void aGrpcErrorFailsTheAttemptAndPerhapsTheServerSpan(String code, String name, boolean isOfServer)
+            throws Exception {
+        try (var backend = StubBackend.start(_ -> Reply.of(200).header("grpc-status", code))) {
+            node.apply(tracing(HTTP, "") + LISTENERS + """
+                    hosts: { "*": { routes: [{ pool: shop }] } }
+                    pools: { shop: { endpoints: ["127.0.0.1:%d"] } }
+                    """.formatted(backend.port()), null);
+            node.request("web", "/");
+
+            List<Span> spans = collector.await("headgate", 2);
+            assertThat(spans).extracting(Span::hasStatus).containsExactly(isOfServer, true);
+            assertThat(spans).allMatch(span -> name.equals(attributes(span).get("rpc.response.status_code")));
+        }
+    }
+
     @Test
     void failuresAndAnyBytesOfAClientGiveValidSpans() throws Exception {
         node.apply(tracing(HTTP, "service-name: é") + LISTENERS + """

@@ -31,6 +31,7 @@ import io.headgate.base.AddressText;
 import io.headgate.proxy.resolve.EndpointDestination;
 import io.headgate.proxy.route.Route;
 import io.headgate.proxy.route.RouteTracing;
+import io.headgate.proxy.trace.GrpcOutcome;
 import io.headgate.proxy.trace.RequestTrace;
 import io.headgate.proxy.trace.TraceStep;
 import io.headgate.proxy.upstream.Pool;
@@ -127,10 +128,14 @@ final class RequestSpans {
         if (request.status() != 0) {
             span.put(STATUS, request.status());
         }
+        GrpcOutcome grpc = request.grpcOutcome();
+        grpcStatus(grpc);
         if (request.isAborted()) {
             fail(Objects.requireNonNullElse(request.reason(), "_OTHER"), request.detail());
         } else if (request.status() >= 500) {
             fail(Integer.toString(request.status()), request.detail());
+        } else if (grpc != null && grpc.isServerError()) {
+            fail(grpc.name(), /* description= */ null);
         }
         span.end();
     }
@@ -216,11 +221,22 @@ final class RequestSpans {
         String failure = step.failure();
         span.put(REASON, failure);
         span.put(DETAIL, step.detail());
+        GrpcOutcome grpc = step.grpcOutcome();
+        grpcStatus(grpc);
         if (step.status() >= 400) {
             fail(Integer.toString(step.status()), /* description= */ null);
         } else if (failure != null && !failure.equals(CLIENT_GONE)) {
             // A request that its caller has cancelled is not an error.
             fail(failure, step.detail());
+        } else if (grpc != null && grpc != GrpcOutcome.OK) {
+            fail(grpc.name(), /* description= */ null);
+        }
+    }
+
+    private void grpcStatus(@Nullable GrpcOutcome outcome) {
+        if (outcome != null) {
+            span.put(SpanAttribute.RPC_SYSTEM, "grpc");
+            span.put(SpanAttribute.RPC_STATUS, outcome.name());
         }
     }
 

@@ -7,6 +7,8 @@ enum SpanAttribute {
     RESEND_COUNT("http.request.resend_count"),
     STATUS("http.response.status_code"),
     HTTP_ROUTE("http.route"),
+    RPC_SYSTEM("rpc.system.name"),
+    RPC_STATUS("rpc.response.status_code"),
     ERROR_TYPE("error.type"),
     SCHEME("url.scheme"),
     PATH("url.path"),

@@ -35,7 +35,7 @@ public record CompletedExchange(
      *
      * @param method {@code OTHER} for an unusual one
      * @param authority the requested host if no route matched; otherwise empty
-     * @param path its beginning, with a {@link CredentialMask}
+     * @param path its beginning
      * @param user the authenticated user's name, or null
      */
     public record Request(
@@ -44,6 +44,12 @@ public record CompletedExchange(
             String path,
             @Nullable String user) {
         public static final Request UNKNOWN = new Request("", "", "", /* user= */ null);
+
+        /** Returns the path with a {@link CredentialMask}, which is computed at each call. */
+        @Override
+        public String path() {
+            return CredentialMask.path(path);
+        }
     }
 
     /** Returns a copy that can be kept after a reload, because it does not refer to the configuration. */

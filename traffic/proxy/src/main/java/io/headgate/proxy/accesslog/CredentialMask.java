@@ -3,14 +3,14 @@ package io.headgate.proxy.accesslog;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.regex.Pattern;
 
 /**
  * Hides whatever may be a credential in a URL that is shown to operators or exported in a span. Unlike the access log's
- * mask, it needs no configuration, and it hides some harmless values too. Stateless; linear time.
+ * mask, it needs no configuration, and it hides some harmless values too. Stateless, and too slow for an event loop.
  *
  * <p>Arguments have one character for each byte. Results are printable ASCII, with other bytes percent-encoded.
  */
@@ -21,28 +21,28 @@ public final class CredentialMask {
     /** Longer than the numbers, dates and parts of UUIDs in URLs, and no longer than common API keys. */
     private static final int OPAQUE_LENGTH = 20;
 
-    private static final List<String> SECRET_WORDS = List.of(
-            "assertion",
-            "auth",
-            "code",
-            "credential",
-            "hmac",
-            "jwt",
-            "key",
-            "otp",
-            "pass",
-            "pwd",
-            "saml",
-            "secret",
-            "session",
-            "sig",
-            "ticket",
-            "token");
+    /** The short words must end there, so that {@code keyword}, {@code author} and {@code zipcode} do not match. */
+    private static final String SECRET_NAME = "(?i:assertion|authoriz|credential|hmac|jwt|passw|saml|secret|session"
+            + "|signature|token)|(?i:auth|key|otp|pass|pwd|sig|ticket)s?(?![a-z])|(?<![a-z])(?i:code)(?![a-z])";
+
+    private static final Pattern SECRET_IN_NAME = Pattern.compile(SECRET_NAME);
+
+    /** A path parameter with such a name, the long segment of a one-time link, or a JWT. Group 1 or 2 is kept. */
+    private static final Pattern SECRET_IN_PATH =
+            Pattern.compile("(;\\w{0,32}?(?:" + SECRET_NAME + ")\\w{0,32}=)[^/;&]*"
+                    + "|(/[\\w-]{0,32}?(?i:activat|confirm|invit|reset|token|verif)[\\w-]{0,32}/)(?=[a-zA-Z-]*\\d)[\\w.~-]{16,}"
+                    + "|eyJ[\\w.-]{12,}");
 
     private CredentialMask() {}
 
-    /** Masks each run of {@value #OPAQUE_LENGTH} or more letters and digits, unless it looks like a name. */
+    /** Masks a path. */
     public static String path(String text) {
+        boolean mayMatch = text.length() > OPAQUE_LENGTH || text.indexOf(';') >= 0;
+        return maskOpaqueRuns(mayMatch ? SECRET_IN_PATH.matcher(text).replaceAll("$1$2" + MASK) : text);
+    }
+
+    /** Masks each run of {@value #OPAQUE_LENGTH} or more letters and digits, unless it looks like a name. */
+    private static String maskOpaqueRuns(String text) {
         StringBuilder out = null;
         int at = 0;
         while (at < text.length()) {
@@ -115,14 +115,18 @@ public final class CredentialMask {
         return path(masked.toString());
     }
 
+    /** Returns whether a parameter has a secret name, or holds a query, JSON or a URL with one or with a password. */
     private static boolean namesSecret(String parameter) {
         String lowerCase = parameter.toLowerCase(Locale.ROOT);
-        int lastEquals = Math.max(lowerCase.lastIndexOf('='), lowerCase.lastIndexOf("%3d"));
-        for (String word : SECRET_WORDS) {
-            if (lowerCase.lastIndexOf(word, lastEquals) >= 0) {
-                return true;
-            }
+        int url = Math.max(lowerCase.indexOf("://"), lowerCase.indexOf("%3a%2f%2f"));
+        if (url >= 0 && lastIndexOf(lowerCase, "@", "%40") > url) {
+            return true;
         }
-        return false;
+        int lastValue = Math.max(lastIndexOf(lowerCase, "=", "%3d"), lastIndexOf(lowerCase, ":", "%3a"));
+        return SECRET_IN_NAME.matcher(parameter).region(0, lastValue).find();
+    }
+
+    private static int lastIndexOf(String text, String plain, String encoded) {
+        return Math.max(text.lastIndexOf(plain), text.lastIndexOf(encoded));
     }
 }

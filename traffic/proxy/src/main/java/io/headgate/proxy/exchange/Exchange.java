@@ -758,7 +758,14 @@ public final class Exchange {
             }
             logEntry.end(log, status, reason, route, forwarder.selector(), nowNanos - startNanos, headLatencyNanos());
         }
-        record.end(route, forwarder.selector(), status, reason, filtered == null ? null : filtered.user(), nowNanos);
+        record.end(
+                route,
+                forwarder.selector(),
+                status,
+                reason,
+                filtered == null ? null : filtered.user(),
+                downstream,
+                nowNanos);
         if (transformed != null) {
             transformed.close();
             transformed = null;

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.headgate.http.RequestHead;
 import io.headgate.http.RequestMethod;
 import io.headgate.proxy.accesslog.CompletedExchange;
-import io.headgate.proxy.accesslog.CredentialMask;
 import io.headgate.proxy.accesslog.ExchangeObserver;
 import io.headgate.proxy.filter.AuthenticatedUser;
 import io.headgate.proxy.message.LocalResponse;
@@ -29,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 final class ExchangeRecord {
     /** Enough to recognise a path or a host. Every request pays for the copy, because any may fail. */
     private static final int MAX_TEXT_BYTES = 160;
+
+    /** Only a write tells an HTTP/1 client that has left from one that has half-closed its connection. */
+    private static final String INPUT_ENDED = "The client has closed its side of the connection, and may have left";
 
     private static final byte[] EMPTY = {};
 
@@ -144,6 +146,7 @@ final class ExchangeRecord {
             int status,
             @Nullable String sentReason,
             @Nullable AuthenticatedUser user,
+            Downstream downstream,
             long nowNanos) {
         // An error page must not hide the error, whereas a fallback that succeeds has resolved it.
         boolean isErrorPage = status >= 400 && (sentReason == null || LocalResponse.isConfigured(sentReason));
@@ -165,14 +168,16 @@ final class ExchangeRecord {
         if (ended != null) {
             recorder = null;
             ended.forwarded(pool, endpoint);
-            ended.end(status, reason, detail, userName, nowNanos);
+            ended.end(
+                    status,
+                    reason,
+                    detail == null && downstream.hasInputEnded() ? INPUT_ENDED : detail,
+                    userName,
+                    nowNanos);
         }
         if (observer != null && isObserved) {
             var request = new CompletedExchange.Request(
-                    method.name(),
-                    authority,
-                    CredentialMask.path(new String(path, 0, pathLength, ISO_8859_1)),
-                    userName);
+                    method.name(), authority, new String(path, 0, pathLength, ISO_8859_1), userName);
             observer.ended(new CompletedExchange(
                     listener, client, route, pool, endpoint, status, reason, nowNanos - startNanos, request, detail));
         }

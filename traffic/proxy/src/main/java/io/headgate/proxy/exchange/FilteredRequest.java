@@ -273,7 +273,13 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
     private MirroredRequest mirrorTo(String pool, FilterChain chain, ByteSink head) {
         RequestHead request = chain.head();
         var copy = new MirroredRequest(
-                worker, chain.counters(), pool, request, mirroredHead(pool, request, head), chain.cgiVariables());
+                worker,
+                chain.counters(),
+                pool,
+                request,
+                mirroredHead(pool, request, head),
+                chain.cgiVariables(),
+                chain.traceContext());
         // A tunnel and an authenticated connection belong to one client, and a body that has begun cannot be copied.
         if (request.upgradeRequested()
                 || ConnectionAuth.isForwarded(request, chain.route().requestEdits())

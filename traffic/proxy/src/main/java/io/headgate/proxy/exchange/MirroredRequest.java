@@ -11,6 +11,7 @@ import io.headgate.proxy.filter.RouteCounters;
 import io.headgate.proxy.filter.SharedResources;
 import io.headgate.proxy.filter.WorkerLocal;
 import io.headgate.proxy.message.ByteSink;
+import io.headgate.proxy.message.TraceContext;
 import io.headgate.proxy.upstream.AttemptFailure;
 import io.headgate.proxy.upstream.UpstreamStream;
 import io.headgate.proxy.upstream.WorkerPool;
@@ -19,6 +20,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.Arrays;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The copy of a request for a mirror pool. It is sent once, when its body is complete, and its response is discarded.
@@ -55,6 +57,7 @@ final class MirroredRequest extends SecondaryRequest {
     private final boolean isChunked;
     private final Map<String, String> cgiVariables;
     private final byte[] head;
+    private final @Nullable MirrorSpan span;
     private final ByteSink body = new ByteSink(0);
 
     private boolean withLength;
@@ -67,11 +70,14 @@ final class MirroredRequest extends SecondaryRequest {
             String poolName,
             RequestHead request,
             ByteSink head,
-            Map<String, String> cgiVariables) {
+            Map<String, String> cgiVariables,
+            @Nullable TraceContext trace) {
         super(worker);
         this.counters = counters;
         this.poolName = poolName;
-        this.head = Arrays.copyOf(head.bytes(), head.length());
+        span = MirrorSpan.start(worker, trace);
+        ByteSink sent = span == null || trace == null ? head : span.propagate(trace, head);
+        this.head = Arrays.copyOf(sent.bytes(), sent.length());
         this.cgiVariables = cgiVariables;
         method = request.method();
         isChunked = request.framing() == BodyFraming.CHUNKED;
@@ -125,6 +131,9 @@ final class MirroredRequest extends SecondaryRequest {
             usage.requests.release(1);
             usage.bytes.release((long) head.length + body.length());
             counters.add(outcome, 1);
+            if (span != null) {
+                span.end(poolName, outcome);
+            }
         }
     }
 

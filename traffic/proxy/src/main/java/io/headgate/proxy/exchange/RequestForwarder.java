@@ -87,6 +87,7 @@ public final class RequestForwarder extends TimerWheel.Timer
     // The request; meaningful unless IDLE.
     private RequestMethod method = RequestMethod.OTHER;
     private long perTryTimeoutNanos;
+    private long timeoutNanos;
     private long tunnelTimeoutNanos;
 
     private Map<String, String> cgiVariables = Map.of();
@@ -274,6 +275,7 @@ public final class RequestForwarder extends TimerWheel.Timer
     /** Takes the timeouts and the retry policy of {@code route}, for a request that has not been sent. */
     void adopt(Route route, long startNanos) {
         perTryTimeoutNanos = route.perTryTimeoutNanos();
+        timeoutNanos = route.timeoutNanos();
         tunnelTimeoutNanos = route.tunnelTimeoutNanos();
         retryState.begin(route, method, startNanos);
     }
@@ -579,7 +581,9 @@ public final class RequestForwarder extends TimerWheel.Timer
         long nowNanos = System.nanoTime();
         String reason = selector.upstream().reasonFor(failure);
         boolean connectTimedOut = timedOut || selector.upstream().lastConnectTimedOut();
-        String detail = selector.upstream().describe(failure, timedOut);
+        String detail = failure == AttemptFailure.TIMEOUT
+                ? describeResponseTimeout()
+                : selector.upstream().describe(failure, timedOut);
         StepRecorder recorder = exchange.recorder();
         if (recorder != null) {
             recorder.failCall(reason, detail, nowNanos);
@@ -864,6 +868,7 @@ public final class RequestForwarder extends TimerWheel.Timer
         StepRecorder recorder = exchange.recorder();
         if (recorder != null) {
             recorder.callResponded(code, nowNanos);
+            recorder.noteGrpcStatus(response);
         }
         if (code == 429 || code == 503) {
             exchange.reportRetryAfter(response);
@@ -991,6 +996,10 @@ public final class RequestForwarder extends TimerWheel.Timer
             return;
         }
         long nowNanos = System.nanoTime();
+        StepRecorder recorder = exchange.recorder();
+        if (recorder != null && trailers != null) {
+            recorder.noteGrpcStatus(trailers);
+        }
         completeAttempt(nowNanos);
         if (bufferedResponse == null || bufferedResponse.isEmpty()) {
             exchange.responseEnd(trailers, nowNanos);
@@ -1031,6 +1040,18 @@ public final class RequestForwarder extends TimerWheel.Timer
                 + (perTryTimeoutNanos > 0
                         ? perTryTimeoutNanos
                         : selector.requirePool().pool().timeouts().response().toNanos()));
+    }
+
+    private String describeResponseTimeout() {
+        long ofPoolNanos = selector.requirePool().pool().timeouts().response().toNanos();
+        return perTryTimeoutNanos > 0
+                ? "No response within the route's per-try timeout of " + text(perTryTimeoutNanos)
+                : "No response within the pool's response timeout of " + text(ofPoolNanos);
+    }
+
+    private static String text(long nanos) {
+        long millis = nanos / 1_000_000;
+        return millis % 1000 == 0 ? millis / 1000 + "s" : millis + "ms";
     }
 
     private void armPhase(long deadlineNanos) {
@@ -1123,7 +1144,8 @@ public final class RequestForwarder extends TimerWheel.Timer
         if (responding) {
             exchange.abort("timeout", nowNanos);
         } else {
-            exchange.reply(LocalResponse.error(504, "timeout"));
+            exchange.reply(LocalResponse.error(504, "timeout")
+                    .withDetail("The route's timeout of " + text(timeoutNanos) + " has passed"));
             downstream.flush();
         }
     }

@@ -10,6 +10,7 @@ import io.headgate.http.Trailers;
 import io.headgate.proxy.exchange.Downstream;
 import io.headgate.proxy.exchange.Exchange;
 import io.headgate.proxy.http2.Http2DownstreamConnection;
+import io.headgate.proxy.io.DepartedClientDetector;
 import io.headgate.proxy.io.HalfClose;
 import io.headgate.proxy.io.TimerWheel;
 import io.headgate.proxy.message.ByteSink;
@@ -273,6 +274,8 @@ public final class Http1Downstream extends ChannelInboundHandlerAdapter
             case WAITING -> {
                 if (isHeld()) {
                     close();
+                } else {
+                    DepartedClientDetector.watch(requireContext().channel());
                 }
             }
             case CLOSED -> {}

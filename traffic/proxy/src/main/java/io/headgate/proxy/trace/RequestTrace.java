@@ -74,6 +74,10 @@ public final class RequestTrace {
     int status;
     boolean isAborted;
     long requestIdHigh;
+
+    @Nullable
+    GrpcOutcome grpcOutcome;
+
     long requestIdLow;
     long requestBytes;
     long responseBytes;
@@ -294,5 +298,10 @@ public final class RequestTrace {
 
     public long durationNanos() {
         return durationNanos;
+    }
+
+    /** Returns the gRPC status of the last attempt's response, or null if it has none. */
+    public @Nullable GrpcOutcome grpcOutcome() {
+        return grpcOutcome;
     }
 }

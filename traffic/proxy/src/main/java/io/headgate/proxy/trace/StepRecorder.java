@@ -1,5 +1,6 @@
 package io.headgate.proxy.trace;
 
+import io.headgate.http.HeaderBlock;
 import io.headgate.http.RequestMethod;
 import io.headgate.proxy.message.TraceContext;
 import io.headgate.proxy.route.Route;
@@ -94,6 +95,7 @@ public final class StepRecorder {
         step.endpoint = endpoint;
         step.method = method == RequestMethod.OTHER ? trace.method() : method.name();
         step.resendCount = resendCount;
+        trace.grpcOutcome = null;
         step.keepsTarget = kind == Kind.ATTEMPT && !isTargetChanged;
         call = step;
     }
@@ -126,6 +128,15 @@ public final class StepRecorder {
         if (call != null) {
             call.status = status;
             call.headNanos = nowNanos - startNanos;
+        }
+    }
+
+    /** Records the gRPC status in the head or the trailers of an attempt's response, if they have one. */
+    public void noteGrpcStatus(HeaderBlock headers) {
+        GrpcOutcome outcome = GrpcOutcome.of(headers);
+        if (call != null && outcome != null) {
+            call.grpcOutcome = outcome;
+            trace.grpcOutcome = outcome;
         }
     }
 
@@ -190,7 +201,8 @@ public final class StepRecorder {
         endWait(nowNanos);
         trace.status = status;
         trace.reason = reason;
-        trace.detail = detail;
+        boolean hasGrpcError = trace.grpcOutcome != null && trace.grpcOutcome != GrpcOutcome.OK;
+        trace.detail = detail == null && hasGrpcError ? "gRPC status " + trace.grpcOutcome : detail;
         trace.user = user;
         trace.durationNanos = nowNanos - startNanos;
         if (sink != null) {

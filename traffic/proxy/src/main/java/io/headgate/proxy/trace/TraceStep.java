@@ -38,6 +38,10 @@ public final class TraceStep {
 
     String method = "";
     int resendCount;
+
+    @Nullable
+    GrpcOutcome grpcOutcome;
+
     boolean keepsTarget;
     long sentNanos = NEVER;
     long headNanos = NEVER;
@@ -131,5 +135,10 @@ public final class TraceStep {
     /** Returns the endpoint's status, or 0 if it has sent none. */
     public int status() {
         return status;
+    }
+
+    /** Returns the gRPC status of the response, or null if it has none. */
+    public @Nullable GrpcOutcome grpcOutcome() {
+        return grpcOutcome;
     }
 }

@@ -27,6 +27,7 @@ import io.headgate.proxy.testing.TestClient;
 import io.headgate.proxy.trace.TraceStep.Kind;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -57,6 +60,8 @@ final class RequestTracingTest {
 
     private final BlockingQueue<RequestTrace> sampled = new LinkedBlockingQueue<>();
 
+    private final BlockingQueue<Span> others = new LinkedBlockingQueue<>();
+
     private final TraceSink sink = new TraceSink() {
         @Override
         public void accept(RequestTrace request) {
@@ -65,7 +70,7 @@ final class RequestTracingTest {
 
         @Override
         public void accept(Span span) {
-            throw new AssertionError(span);
+            others.add(span);
         }
     };
 
@@ -323,7 +328,7 @@ final class RequestTracingTest {
         assertThat(trace.steps()).extracting(TraceStep::failure).containsExactly("limited");
         CompletedExchange error = next(observed);
         assertThat(error.detail()).isEqualTo("plan pro");
-        assertThat(error.request()).isEqualTo(new CompletedExchange.Request("GET", "", "/orders/REDACTED", null));
+        assertThat(error.request().method() + " " + error.request().path()).isEqualTo("GET /orders/REDACTED");
     }
 
     @Test
@@ -375,6 +380,83 @@ final class RequestTracingTest {
             assertThat(trace.status()).isZero();
             assertThat(trace.steps().getFirst().failure()).isNotNull().isEqualTo(trace.reason());
         }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void anIdleStreamEndsWhenAHalfClosedClientIsReset() throws Exception {
+        try (var stream = new ScriptedEndpoint((self, wire) -> {
+            self.receive(wire);
+            wire.send("HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n").readRest();
+        })) {
+            proxy.serve(SnapshotBuilder.to(stream));
+            trace(1);
+            RawHttp1Connection wire = proxy.connect().send("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
+            wire.halfClose();
+            wire.readHead();
+
+            wire.reset();
+
+            RequestTrace trace = next(sampled);
+            assertThat(trace.reason()).isEqualTo("client-gone");
+        }
+    }
+
+    @Test
+    void aTimeoutIsNamedWithItsValue() throws Exception {
+        try (var silent = new ScriptedEndpoint((_, wire) -> wire.readRest())) {
+            trace(1);
+            proxy.serve(SnapshotBuilder.to(silent).timeout(Duration.ofMillis(5)))
+                    .get("/");
+            assertThat(next(sampled).detail()).isEqualTo("The route's timeout of 5ms has passed");
+
+            proxy.serve(SnapshotBuilder.to(silent).perTryTimeout(Duration.ofMillis(7)))
+                    .get("/");
+            assertThat(next(sampled).detail()).isEqualTo("No response within the route's per-try timeout of 7ms");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'grpc-status: 13\r\ncontent-length: 0\r\n', INTERNAL",
+        "'transfer-encoding: chunked\r\n\r\n0\r\nGrpc-Status: 5\r\n', NOT_FOUND",
+        "'grpc-status: 99\r\ncontent-length: 0\r\n', UNKNOWN"
+    })
+    void aGrpcStatusIsReadFromTheHeadOrTheTrailers(String rest, GrpcOutcome expected) throws Exception {
+        try (var service = ScriptedEndpoint.answering(_ -> "HTTP/1.1 200 OK\r\n" + rest + "\r\n")) {
+            proxy.serve(SnapshotBuilder.to(service));
+            trace(1);
+
+            try (TestClient client =
+                    TestClient.Version.HTTP2.connect(proxy.proxy().localAddress(SnapshotBuilder.LISTENER))) {
+                client.post("");
+                RequestTrace trace = next(sampled);
+
+                assertThat(trace.steps().getFirst().grpcOutcome()).isEqualTo(expected);
+                assertThat(trace.detail()).isEqualTo("gRPC status " + expected);
+            }
+        }
+    }
+
+    @Test
+    void aMirrorGetsASpanOfItsOwn() throws Exception {
+        proxy.serve(SnapshotBuilder.to(endpoint).filters(request -> {
+            request.mirror(SnapshotBuilder.POOL);
+            return FilterResult.CONTINUE;
+        }));
+        trace(1);
+
+        proxy.get("/");
+
+        RequestTrace trace = next(sampled);
+        Span mirror = next(others);
+        assertThat(mirror.name()).isEqualTo("mirror pool");
+        assertThat(mirror.parentSpanId()).isEqualTo(trace.spanId());
+        assertThat(endpoint.requests())
+                .extracting(RequestTracingTest::parentOf)
+                .containsExactlyInAnyOrder(
+                        sampledParent(trace, mirror.spanId()),
+                        sampledParent(trace, trace.steps().getFirst().spanId()));
     }
 
     @Test
