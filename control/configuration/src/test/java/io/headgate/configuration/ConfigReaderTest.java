@@ -292,7 +292,7 @@ final class ConfigReaderTest {
                 .hasSize(7)
                 .allSatisfy(warning -> assertThat(warning.toString())
                         .matches("front.yaml:[0-9:]+ (admin|sql|listeners.(edge|envoys).certificates\\[0]"
-                                + "|pools.api-next.tls|topics.clicks.kafka.tls)[.]cert: warning: "
+                                + "|tracing.tls|pools.api-next.tls|topics.clicks.kafka.tls)[.]cert: warning: "
                                 + "the certificate expired at .*"));
     }
 
