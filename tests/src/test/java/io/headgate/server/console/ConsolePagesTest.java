@@ -330,6 +330,29 @@ class ConsolePagesTest {
     }
 
     @Test
+    void aRevisionsPageUndoesItAndNamesTheLaterRevisions() throws Exception {
+        long good = Long.parseLong(revision());
+        fleet.apply("limits: { parallel: { concurrency: 1 } }", "the fault");
+        fleet.apply("drain: 7s", "unrelated");
+        assertThat(admin.await("revision?number=" + (good + 2), "unrelated").text())
+                .contains("Roll back to before this revision")
+                .doesNotContain("Roll back to this revision");
+
+        Page blamed = admin.await("revision?number=" + (good + 1), "Roll back to this revision");
+        String undo = "confirm?action=roll-back&revision=" + good;
+        assertThat(blamed.links()).containsSubsequence(undo, "confirm?action=roll-back&revision=" + (good + 1));
+        Page review = admin.get(undo);
+        assertThat(review.text())
+                .containsSubsequence(
+                        "This undoes revision " + (good + 1) + " and 1 later revision.",
+                        "limits/parallel (the fault)",
+                        "Revision " + (good + 2),
+                        "(unrelated)",
+                        "- concurrency: 1 + concurrency: 100");
+        assertThat(admin.post("perform", review.form()).text()).contains("Done.");
+    }
+
+    @Test
     void anEditUnderAPolicyIsRolledOutAndDirectedFromItsPage() throws Exception {
         Path policy = Files.writeString(directory.resolve("policy.yaml"), "rollout: { bake: 1h }");
         String before = revision();

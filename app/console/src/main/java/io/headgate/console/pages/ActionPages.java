@@ -51,7 +51,7 @@ final class ActionPages {
                 : new Banner(StatusLevel.BAD, "There are " + lines.size() + " problems.", lines);
     }
 
-    static PageView confirm(PageRequest request) {
+    static PageView confirm(PageRequest request) throws InterruptedException {
         ConsoleAction action = ConsoleAction.of(request);
         String obstacle = action.obstacle(request);
         if (obstacle != null) {
@@ -76,7 +76,7 @@ final class ActionPages {
     }
 
     /** Adds the result of a dry run to the page and its form. Returns false if there is nothing to change. */
-    private static boolean preview(PageRequest request, ConsoleAction action, PageView view, InputForm form) {
+    private static boolean preview(PageRequest request, ConsoleAction action, PageView view, InputForm form) throws InterruptedException {
         Map<String, String> parameters = request.parameters(action == ConsoleAction.APPLY ? OPTIONS : action.keys);
         parameters.put("dry-run", "true");
         DataRow result;
@@ -95,6 +95,9 @@ final class ActionPages {
                     StatusLevel.BAD,
                     "This change fails a safety check.",
                     String.valueOf(refused.getMessage()).lines().toList()));
+        }
+        if (action == ConsoleAction.ROLL_BACK && !result.rows("differences").isEmpty()) {
+            view.add(ConfigurationPages.undoneRevisions(request, request.number("revision"), result.count("before")));
         }
         addOutcome(view, result, "Changes to revision " + result.count("before"));
         if (action == ConsoleAction.ROLL_BACK) {

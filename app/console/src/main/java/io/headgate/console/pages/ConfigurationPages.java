@@ -39,6 +39,8 @@ final class ConfigurationPages {
     /** Longer text is neither shown nor edited here. It is about 3,000 endpoints. */
     private static final int MAX_CHARS = 100_000;
 
+    private static final int MAX_UNDONE = 10;
+
     /** The editor's inputs under a rollout policy, which are parameters of {@code /v1/apply}. */
     static final List<Field> STAGING = List.of(
             Field.optional("ignore", "Signals that do not roll it back", "none; or 4xx,latency"),
@@ -151,7 +153,41 @@ final class ConfigurationPages {
                 .column("Change", entry -> Cell.of(entry.message()).withNote(ProblemCollector.listed(entry.objects())))
                 .buttons(entry -> entry.number() == history.newest()
                         ? List.of()
-                        : ConsoleAction.ROLL_BACK.button(request, Long.toString(entry.number())));
+                        : ConsoleAction.ROLL_BACK.button(request, Long.toString(entry.number())).stream()
+ .map(button -> new Button("Roll back to this", button.description(), button.href())).toList());
+    }
+
+    private static List<Button> rollBack(PageRequest request, String label, long target) {
+        return ConsoleAction.ROLL_BACK.button(request, Long.toString(target)).stream()
+                .map(button -> Button.of(label, button.href()))
+                .toList();
+    }
+
+    /** Names the revisions that a rollback undoes, oldest first. The history may lack the very latest. */
+    static Banner undoneRevisions(PageRequest request, long target, long newest) throws InterruptedException {
+        ConfigHistory history = request.data().history().value();
+        List<Entry> known = history == null ? List.of() : history.revisions();
+        List<String> lines = new ArrayList<>();
+        for (long number = target + 1; number <= Math.min(newest, target + MAX_UNDONE); number++) {
+            lines.add("Revision " + number + summary(known, number));
+        }
+        long later = newest - target - 1;
+        if (later >= MAX_UNDONE) {
+            lines.add("and " + Formats.count(later + 1 - MAX_UNDONE) + " more, up to revision " + newest);
+        }
+        return new Banner(
+                later == 0 ? StatusLevel.NEUTRAL : StatusLevel.WARNING,
+                "This undoes revision " + (target + 1) + (later == 0 ? "." : " and " + Formats.count(later, "later revision") + "."),
+                lines);
+    }
+
+    private static String summary(List<Entry> revisions, long number) {
+        return revisions.stream()
+                .filter(entry -> entry.number() == number)
+                .findFirst()
+                .map(entry -> " by " + entry.author() + ": " + ProblemCollector.listed(entry.objects())
+                        + (entry.message().isEmpty() ? "" : " (" + entry.message() + ")"))
+                .orElse("");
     }
 
     static Cell revisionLink(long number) {
@@ -218,8 +254,11 @@ final class ConfigurationPages {
                         .add("Author", Cell.of(entry.author()))
                         .add("Time", Cell.of(entry.time() == null ? "" : Formats.time(entry.time())))
                         .add("Reason", Cell.of(entry.message()))));
+        if (number > 1) {
+            view.buttons(rollBack(request, "Roll back to before this revision", number - 1));
+        }
         if (number != history.newest()) {
-            view.buttons(ConsoleAction.ROLL_BACK.button(request, Long.toString(number)));
+            view.buttons(rollBack(request, "Roll back to this revision", number));
         }
         DataRow diff =
                 request.required(request.poll("the changes", "/v1/diff", Map.of("revision", Long.toString(number))));
