@@ -9,10 +9,14 @@ import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import io.headgate.testkit.StubBackend;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -52,7 +56,7 @@ class ConsoleRatesTest {
                   - { name: quiet, match: { path: /quiet }, respond: { body: ok } }
                   - { name: login, match: { path: /login }, limits: [logins], respond: { body: ok } }
                   - { name: gone, match: { path: /gone }, pool: gone }
-                  - { name: app, pool: app }
+                  - { name: app, pool: app, timeout: 50s }
             pools:
               app: { endpoints: ["127.0.0.1:%d"] }
               gone: { endpoints: ["127.0.0.1:%d"] }
@@ -82,6 +86,46 @@ class ConsoleRatesTest {
     }
 
     @Test
+    void theOverviewNamesAFullConcurrencyLimitInsteadOfItsRoute() throws Exception {
+        // A backend that never accepts keeps the first request in flight.
+        try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String text = """
+                admin: { bind: "127.0.0.1:%d" }
+                listeners: { web: { bind: "127.0.0.1:%d" } }
+                announce: 0s
+                drain: 1s
+                limits: { slots: { concurrency: %d } }
+                hosts: { "*": { routes: [{ name: app, pool: app, limits: [slots] }] } }
+                pools: { app: { endpoints: ["127.0.0.1:%d"] } }
+                """;
+            DurableFiles.replaceTarget(file, text.formatted(port, web, 9, silent.getLocalPort()));
+            try (LiveCommand node = LiveCommand.start(
+                    "run",
+                    file.toString(),
+                    "--workers",
+                    "1",
+                    "--warm-up",
+                    "off",
+                    "--data",
+                    file.resolveSibling("data").toString())) {
+                node.await("ready:");
+                DurableFiles.replaceTarget(file, text.formatted(port, web, 1, silent.getLocalPort()));
+                node.await("revision 2 is active");
+                try (var first = new Socket(InetAddress.getLoopbackAddress(), web)) {
+                    first.getOutputStream()
+                            .write("GET / HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                    console.await("limits", "full on");
+                    assertThat(await(
+                                            "overview",
+                                            "critical Concurrency limit slots rejects .* Revision 2 set this limit")
+                                    .text())
+                            .doesNotContain("returns server errors");
+                }
+            }
+        }
+    }
+
+    @Test
     void pagesShowCurrentRatesAndMarkTheChangesOfTheFile() throws Exception {
         write(false, "1/h");
         try (LiveCommand node = LiveCommand.start(
@@ -100,11 +144,16 @@ class ConsoleRatesTest {
 
             Page app = await("route?host=*&name=app", "4xx 100% client errors Rejected 0% by Headgate");
             assertThat(app.links()).contains("tail?host=*&route=app", "errors?host=*&route=app");
+            assertThat(app.text()).contains("Timeout 50s");
             await("pool?name=app", "4xx 100% client errors 5xx 0% server errors No response 0%");
             await("pool?name=gone", "No response 100%");
             await("limit?name=logins", "Rejected [0-9.k]+/s");
             await("traffic", "Hosts .* [*] web 3 of 4 with errors .* idle.test");
-            assertThat(await("host?name=*", "pools/spare .* limits/logins").text())
+            assertThat(await("host?name=*", "Revision 2: limits/logins by reload of front.yaml Show . other change")
+                            .text())
+                    .doesNotContain("is drained by reload");
+            assertThat(await("host?name=*&changes=all", "pools/spare .* limits/logins")
+                            .text())
                     .containsSubsequence(
                             "Main reasons of recent errors",
                             "429",

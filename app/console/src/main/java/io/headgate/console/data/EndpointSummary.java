@@ -1,8 +1,12 @@
 package io.headgate.console.data;
 
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
+import java.util.Set;
 
 /**
  * One endpoint as all nodes see it.
@@ -23,17 +27,23 @@ public record EndpointSummary(
         boolean isSlow,
         String searchText) {
 
-    /** Summarises the rows of the table {@code endpoints}, given the server errors that it has recently caused. */
-    static EndpointSummary of(RowGroup nodes, List<DataRow> recentErrors, CurrentTraffic traffic) {
+    /** One endpoint can have all errors of its routes, so its share must be higher than theirs. */
+    private static final double FAILING_PERCENT = 5;
+
+    /** Summarises the rows of the table {@code endpoints}. */
+    static EndpointSummary of(RowGroup nodes, RecentErrors errors, CurrentTraffic traffic) {
         String pool = nodes.text("pool");
         String id = nodes.text("id");
-        Status status = status(nodes, recentErrors);
         TrafficRates rates = traffic.endpoint(pool, id);
+        Status status = status(
+                nodes,
+                errors.failure(errors.current(errors.of(pool, id)), rates, FAILING_PERCENT)
+                        .orElse(""));
         OptionalDouble usual = traffic.fasterPeersMillis(pool, id);
         boolean isSlow = usual.isPresent() && (status.level == StatusLevel.GOOD || status.level == StatusLevel.WARNING);
         if (isSlow) {
-            String latency = "Median " + Math.round(rates.p50Millis()) + " ms; the pool's other endpoints take "
-                    + Math.max(1, Math.round(usual.getAsDouble())) + " ms";
+            String latency = "Median about " + rough(rates.p50Millis()) + " ms; the pool's other endpoints take about "
+                    + rough(usual.getAsDouble()) + " ms";
             status = status.level == StatusLevel.GOOD
                     ? new Status(StatusLevel.WARNING, "slow", latency)
                     : new Status(StatusLevel.WARNING, "slow and " + status.state, latency + ". " + status.reason);
@@ -50,14 +60,24 @@ public record EndpointSummary(
                 (pool + " " + id).toLowerCase(Locale.ROOT));
     }
 
+    /** Rounds to two digits, because a percentile is interpolated in a wide bucket. */
+    private static long rough(double millis) {
+        return BigDecimal.valueOf(Math.max(1, Math.round(millis)))
+                .round(new MathContext(2))
+                .longValue();
+    }
+
     /** Returns the health in one node's row, without its traffic. */
     public static EndpointSummary ofNode(DataRow row) {
-        return of(new RowGroup(List.of(row)), List.of(), new CurrentTraffic(List.of()));
+        return of(
+                new RowGroup(List.of(row)),
+                new RecentErrors(List.of(), Set.of(), Instant.EPOCH),
+                new CurrentTraffic(List.of()));
     }
 
     private record Status(StatusLevel level, String state, String reason) {}
 
-    private static Status status(RowGroup nodes, List<DataRow> recentErrors) {
+    private static Status status(RowGroup nodes, String failure) {
         String health = nodes.text("health");
         if (health.equals("removed")) {
             return new Status(StatusLevel.NEUTRAL, "removed", "Its last connections are closing.");
@@ -78,8 +98,8 @@ public record EndpointSummary(
         if (ejected > 0) {
             return new Status(StatusLevel.BAD, "ejected", "Too many requests in a row failed" + where(ejected, nodes));
         }
-        if (recentErrors.size() >= RecentErrors.THRESHOLD) {
-            return new Status(StatusLevel.WARNING, "failing", RecentErrors.describe(recentErrors));
+        if (!failure.isEmpty()) {
+            return new Status(StatusLevel.WARNING, "failing", failure);
         }
         return new Status(
                 health.equals("pending") ? StatusLevel.NEUTRAL : StatusLevel.GOOD,

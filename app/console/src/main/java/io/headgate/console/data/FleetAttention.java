@@ -10,10 +10,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /** Finds the problems in the state of the nodes. Confined to one thread. */
 final class FleetAttention {
+    private static final Pattern LOCKOUT = Pattern.compile("(?i)nobody can authenticate|all tokens are rejected");
+
     private final FleetSnapshot fleet;
     private final List<AttentionItem> items = new ArrayList<>();
 
@@ -34,6 +38,8 @@ final class FleetAttention {
         attention.checkAuthenticators();
         attention.items.addAll(TrafficAttention.of(fleet));
         attention.items.addAll(LimitAttention.of(fleet.rows(), fleet.errors()));
+        attention.items.addAll(LimitAttention.ofConcurrency(
+                fleet.rows().rows("concurrency_limits"), fleet.traffic(), fleet::isPerKey));
         attention.items.addAll(CertificateAttention.of(
                 fleet.rows().rows("certificates"), fleet.rows().rows("managed_certificates"), now));
         attention.checkControllers();
@@ -171,14 +177,26 @@ final class FleetAttention {
 
     private void checkAuthenticators() {
         for (RowGroup failing : groups("authenticators", row -> row.flag("has_problem"), "name")) {
-            String problem = HttpUrls.withoutSecrets(failing.text("problem"));
-            String state = problem.startsWith("cannot fetch") ? " cannot fetch its keys" : " has a problem";
-            warn(
-                    "Authenticator " + failing.text("name") + state,
-                    problem.replaceFirst("^cannot fetch the provider's keys: ", ""),
-                    Href.to("authenticator", failing.text("name")),
-                    RunbookSection.AUTHENTICATOR);
+            items.add(authenticator(failing));
         }
+    }
+
+    /** Returns the problem of an authenticator, which is critical if a node has no key to verify tokens with. */
+    static AttentionItem authenticator(RowGroup failing) {
+        Optional<String> lockout = failing.rows().stream()
+                .map(row -> row.text("problem"))
+                .filter(LOCKOUT.asPredicate())
+                .findFirst();
+        String problem = HttpUrls.withoutSecrets(lockout.orElse(failing.text("problem")));
+        String name = failing.text("name");
+        return new AttentionItem(
+                        lockout.isPresent() ? StatusLevel.BAD : StatusLevel.WARNING,
+                        "Authenticator " + name
+                                + (problem.startsWith("cannot fetch") ? " cannot fetch its keys" : " has a problem"),
+                        problem.replaceFirst("^cannot fetch the provider's keys: ", ""),
+                        Href.to("authenticator", name),
+                        RunbookSection.AUTHENTICATOR)
+                .explaining(CauseKeys.authenticator(name));
     }
 
     /** One item for all of them, because one cause, such as a store outage, often fails several. */

@@ -1,8 +1,10 @@
 package io.headgate.console.data;
 
 import io.headgate.admin.AdminApi;
+import io.headgate.configuration.model.ConcurrencyLimitConfig;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.HostConfig;
+import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.model.SiteConfig;
 import io.headgate.systables.TrafficHistoryTables;
 import java.io.IOException;
@@ -91,7 +93,11 @@ public final class FleetSnapshot implements FleetData {
         traffic = new CurrentTraffic(rows.rows(TrafficHistoryTables.CURRENT));
         configuration = sources.configuration().get();
         nodes = NodeSummary.all(rows, sources.peers().get());
-        errors = new RecentErrors(rows.rows("recent_errors"), now);
+        Set<String> withoutRates = rows.missingNodes().stream()
+                .filter(node -> node.cause() == MissingNode.Cause.OUTDATED)
+                .map(MissingNode::name)
+                .collect(Collectors.toSet());
+        errors = new RecentErrors(rows.rows("recent_errors"), withoutRates, now);
         List<DataRow> dnsSites = rows.where("dns_sites", "node", sources.node());
         hosts = indexHosts(dnsSites);
         routes = hosts.stream()
@@ -135,8 +141,7 @@ public final class FleetSnapshot implements FleetData {
     private List<EndpointSummary> indexEndpoints() {
         List<EndpointSummary> all = new ArrayList<>();
         for (RowGroup group : RowGroup.of(rows.rows("endpoints"), "pool", "id")) {
-            var endpoint =
-                    EndpointSummary.of(group, errors.current(errors.of(group.text("pool"), group.text("id"))), traffic);
+            var endpoint = EndpointSummary.of(group, errors, traffic);
             all.add(endpoint);
             endpointsById.put(List.of(endpoint.pool(), endpoint.id()), endpoint);
             bySite.merge(group.text("site"), new Availability(endpoint.isAvailable() ? 1 : 0, 1), Availability::plus);
@@ -217,6 +222,22 @@ public final class FleetSnapshot implements FleetData {
 
     public Optional<HostSummary> host(String id) {
         return Optional.ofNullable(hostsById.get(id));
+    }
+
+    public Optional<RouteSummary> route(String host, String name) {
+        return host(host).stream()
+                .flatMap(its -> its.routes().stream())
+                .filter(route -> route.config().name().equals(name))
+                .findFirst();
+    }
+
+    /** Returns whether a concurrency limit bounds each key, and not all requests of a node. */
+    public boolean isPerKey(String limit) {
+        return configuration != null
+                && configuration.all(ObjectKind.LIMITS).stream()
+                        .anyMatch(each -> each instanceof ConcurrencyLimitConfig config
+                                && config.name().equals(limit)
+                                && config.perKey() != null);
     }
 
     public List<RouteSummary> findRoutes(String query) {

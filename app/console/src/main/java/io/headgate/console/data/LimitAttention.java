@@ -1,15 +1,20 @@
 package io.headgate.console.data;
 
+import io.headgate.systables.TrafficKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the keys that a rate limit or a quota is rejecting now. Stateless. */
+/** Finds the keys that a rate limit or a quota is rejecting now, and the full concurrency limits. Stateless. */
 final class LimitAttention {
     /** Fewer recent rejections are a burst, which is what a limit is for. */
     private static final int MIN_REJECTIONS = 10;
+
+    private static final double WARNING_PERCENT = 1;
+    private static final double CRITICAL_PERCENT = 50;
 
     private LimitAttention() {}
 
@@ -44,6 +49,36 @@ final class LimitAttention {
             if (!limited.isEmpty() && !limit.first().flag("shadow")) {
                 items.add(item(limit, limited, kind));
             }
+        }
+        return items;
+    }
+
+    /** Returns an item for each concurrency limit that rejects a share of its requests. */
+    static List<AttentionItem> ofConcurrency(List<DataRow> limits, CurrentTraffic traffic, Predicate<String> isPerKey) {
+        List<AttentionItem> items = new ArrayList<>();
+        for (RowGroup limit : RowGroup.of(limits, "name")) {
+            String name = limit.text("name");
+            TrafficRates rates = traffic.limit(name);
+            double percent = rates.rejectedPercent();
+            if (limit.first().flag("shadow")
+                    || !(percent >= WARNING_PERCENT)
+                    || Math.round(rates.requests() * percent / 100) < MIN_REJECTIONS) {
+                continue;
+            }
+            var full = new RowGroup(limit.rows().stream()
+                    .filter(row ->
+                            traffic.on(row.text("node"), TrafficKey.limit(name)).rejectedPercent() > 0)
+                    .toList());
+            boolean hasKeys = isPerKey.test(name);
+            items.add(new AttentionItem(
+                            percent >= CRITICAL_PERCENT && !hasKeys ? StatusLevel.BAD : StatusLevel.WARNING,
+                            "Concurrency limit " + name + " rejects requests",
+                            "It rejects " + Math.round(percent) + "% of them, and allows "
+                                    + Math.round(full.max("concurrency")) + " in flight" + (hasKeys ? " per key" : "")
+                                    + " on " + full.nodes(),
+                            Href.to("limit", name),
+                            RunbookSection.CONCURRENCY_LIMIT)
+                    .explaining(CauseKeys.limit(name)));
         }
         return items;
     }

@@ -1,17 +1,21 @@
 package io.headgate.console.data;
 
 import io.headgate.base.AddressText;
+import io.headgate.configuration.tls.HttpUrls;
+import io.headgate.systables.TrafficCount;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The rows of the table {@code recent_errors}, newest first. Immutable. */
 public final class RecentErrors {
-    /** An endpoint or a route is failing if it has this many server errors within {@link #WINDOW}. */
+    /** Fewer errors of an object within {@link #WINDOW} are no problem, whatever their share. */
     static final int THRESHOLD = 5;
 
     private static final Duration WINDOW = Duration.ofMinutes(1);
@@ -19,8 +23,10 @@ public final class RecentErrors {
     private final List<DataRow> all;
     private final Map<List<String>, List<DataRow>> byEndpoint;
     private final Instant windowStart;
+    private final Set<String> nodesWithoutRates;
 
-    RecentErrors(List<DataRow> rows, Instant now) {
+    RecentErrors(List<DataRow> rows, Set<String> nodesWithoutRates, Instant now) {
+        this.nodesWithoutRates = nodesWithoutRates;
         all = rows.stream()
                 .sorted(Comparator.comparing(RecentErrors::time).reversed())
                 .toList();
@@ -59,11 +65,33 @@ public final class RecentErrors {
                         .toList();
     }
 
-    /** Describes a result of {@link #current}. Only the latest errors are kept, so their number is a lower bound. */
-    static String describe(List<DataRow> current) {
+    /**
+     * Describes the server errors of a route or an endpoint if both their number and their share are a problem. Where
+     * the share is unknown, as on a node of an earlier release, the number decides.
+     *
+     * @param current a result of {@link #current}
+     */
+    Optional<String> failure(List<DataRow> current, TrafficRates rates, double minPercent) {
+        if (current.size() < THRESHOLD) {
+            return Optional.empty();
+        }
+        long unrated = current.stream()
+                .filter(row -> nodesWithoutRates.contains(row.text("node")))
+                .count();
+        double perMinute = 60 * (rates.rate(TrafficCount.SERVER_ERRORS) + rates.rate(TrafficCount.UNANSWERED));
+        // With little traffic, the few seconds of the rates may lie between two errors.
+        boolean hasShare = 100 * Math.max(perMinute, current.size()) >= minPercent * 60 * rates.rate();
+        if (!hasShare && unrated < THRESHOLD) {
+            return Optional.empty();
+        }
+        String amount = unrated == 0 && rates.errorPercent() >= minPercent
+                ? Math.round(rates.errorPercent()) + "% of its requests fail, about " + Math.round(perMinute)
+                        + " a minute"
+                : "At least " + current.size() + " requests failed in the last minute";
         DataRow last = current.getFirst();
         String reason = last.text("reason");
-        return "At least " + current.size() + " requests failed in the last minute, the latest with "
-                + last.count("status") + (reason.startsWith("status-") ? "" : " " + reason);
+        return Optional.of(amount + ", the latest with " + last.count("status")
+                + (reason.startsWith("status-") ? "" : " " + reason)
+                + (last.text("detail").isEmpty() ? "" : ": " + HttpUrls.withoutSecrets(last.text("detail"))));
     }
 }

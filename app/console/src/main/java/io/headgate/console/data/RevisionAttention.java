@@ -1,6 +1,5 @@
 package io.headgate.console.data;
 
-import io.headgate.configuration.filter.auth.AuthRule;
 import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.systables.TrafficCount;
 import io.headgate.systables.TrafficKey;
@@ -105,7 +104,7 @@ public final class RevisionAttention {
         for (Iterator<RouteSummary> routes = failing.iterator();
                 routes.hasNext() && examined < MAX_ROUTES && !changes.isEmpty(); ) {
             RouteSummary route = routes.next();
-            List<ChangeMark> suspects = suspects(changes, objectsOf(route));
+            List<ChangeMark> suspects = suspects(changes, ChangeScope.objectsOf(route.host(), List.of(route)));
             examined += suspects.isEmpty() ? 0 : 1;
             blame(route, suspects, data, now).ifPresent(items::add);
         }
@@ -121,8 +120,8 @@ public final class RevisionAttention {
             Optional<AttentionItem> item = series == null
                     ? Optional.empty()
                     : onset(
-                            TrafficAttention.routeName(
-                                    route.host(), route.config().name()),
+                            route.host(),
+                            route.config().name(),
                             route.traffic(),
                             series.points(),
                             range.step(),
@@ -142,17 +141,6 @@ public final class RevisionAttention {
                 .findFirst();
     }
 
-    private static Set<String> objectsOf(RouteSummary route) {
-        Set<String> objects = new HashSet<>(Set.of("hosts/" + route.host()));
-        route.config().pools().forEach(pool -> objects.add("pools/" + pool));
-        route.config().limits().forEach(limit -> objects.add("limits/" + limit));
-        route.config()
-                .filter(AuthRule.class)
-                .ifPresent(rule ->
-                        rule.condition().authenticators().forEach(name -> objects.add("authenticators/" + name)));
-        return objects;
-    }
-
     /** Returns the changes of a route's own objects, and then those that may affect any route, each newest first. */
     static List<ChangeMark> suspects(List<ChangeMark> changes, Set<String> objects) {
         Stream<ChangeMark> direct =
@@ -165,7 +153,12 @@ public final class RevisionAttention {
 
     /** Returns an item if one kind of error was rare before a change, and has been frequent ever since. */
     static Optional<AttentionItem> onset(
-            String route, TrafficRates now, List<TrafficSeries.Point> points, Duration step, ChangeMark change) {
+            String host,
+            String route,
+            TrafficRates now,
+            List<TrafficSeries.Point> points,
+            Duration step,
+            ChangeMark change) {
         long at = change.time().toEpochMilli();
         List<TrafficRates> earlier = known(points, millis -> millis <= at).reversed();
         List<TrafficRates> later = known(points, millis -> millis - step.toMillis() >= at);
@@ -188,7 +181,8 @@ public final class RevisionAttention {
                     && usual < percent / RISE
                     && firstSteps(later).percent(errors) >= percent / 2
                     && calm <= later.size() / 5) {
-                return Optional.of(item(route, errors, now, usual, change));
+                return Optional.of(item(TrafficAttention.routeName(host, route), errors, now, usual, change)
+                        .explaining(CauseKeys.revision(host, route, errors)));
             }
         }
         return Optional.empty();

@@ -9,6 +9,7 @@ public enum RunbookSection {
     CERTIFICATE_CHAIN("an-intermediate-certificate-has-expired"),
     CERTIFICATE_ORDER("a-certificate-cannot-be-obtained"),
     LIMITED_KEY("a-customer-is-at-its-limit"),
+    CONCURRENCY_LIMIT("a-concurrency-limit-rejects-requests"),
     REJECTIONS("most-requests-are-rejected"),
     SLOW_ENDPOINT("an-endpoint-is-slow"),
     BAD_CHANGE("errors-began-with-a-revision"),

@@ -3,6 +3,7 @@ package io.headgate.console.data;
 import io.headgate.systables.TrafficCount;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,8 +20,12 @@ final class TrafficAttention {
     /** Enough to recognize a scanner that has just begun. */
     private static final int MIN_REJECTIONS = 10;
 
+    /** The share of server errors from which a route is listed. */
+    private static final double FAILING_PERCENT = 1;
+
     private final FleetSnapshot fleet;
     private final List<AttentionItem> items = new ArrayList<>();
+    private final Map<String, List<String>> timeoutsByPool = new HashMap<>();
 
     private TrafficAttention(FleetSnapshot fleet) {
         this.fleet = fleet;
@@ -38,10 +43,6 @@ final class TrafficAttention {
     /** Names a route with its host, which a default name already contains. */
     static String routeName(String host, String route) {
         return route + (route.contains("[") ? "" : " of " + host);
-    }
-
-    private void warn(String title, String detail, Href page, RunbookSection runbook) {
-        items.add(new AttentionItem(StatusLevel.WARNING, title, detail, page, runbook));
     }
 
     private void checkPool(PoolSummary pool) {
@@ -63,11 +64,32 @@ final class TrafficAttention {
         }
         RunbookSection ofWarning = endpoint.isSlow() ? RunbookSection.SLOW_ENDPOINT : RunbookSection.SERVER_ERRORS;
         items.add(new AttentionItem(
-                endpoint.level(),
-                "Endpoint " + endpoint.id() + " of pool " + endpoint.pool() + " is " + endpoint.state(),
-                endpoint.reason(),
-                Href.toEndpoint(endpoint.pool(), endpoint.id()),
-                endpoint.level() == StatusLevel.BAD ? RunbookSection.ENDPOINT : ofWarning));
+                        endpoint.level(),
+                        "Endpoint " + endpoint.id() + " of pool " + endpoint.pool() + " is " + endpoint.state(),
+                        endpoint.reason(),
+                        Href.toEndpoint(endpoint.pool(), endpoint.id()),
+                        endpoint.level() == StatusLevel.BAD ? RunbookSection.ENDPOINT : ofWarning)
+                .causedBy(timedOutRoutes(endpoint)));
+    }
+
+    /** Returns the keys of the routes whose timeout is the only reason why an endpoint fails or is ejected. */
+    private List<String> timedOutRoutes(EndpointSummary endpoint) {
+        RecentErrors errors = fleet.errors();
+        if (!(endpoint.state().equals("failing") || endpoint.state().equals("ejected"))
+                || !errors.current(errors.of(endpoint.pool(), endpoint.id())).stream()
+                        .allMatch(CauseKeys::isTimeout)) {
+            return List.of();
+        }
+        return timeoutsByPool.computeIfAbsent(
+                endpoint.pool(),
+                pool -> CauseKeys.ofTimeouts(
+                        errors.current(errors.all().stream()
+                                .filter(row -> row.text("pool").equals(pool))
+                                .toList()),
+                        fleet.pool(pool).stream()
+                                .flatMap(its -> its.endpoints().stream())
+                                .filter(each -> each.traffic().rate() > 0)
+                                .map(EndpointSummary::id)));
     }
 
     /** The overview asks for more evidence than the list of a pool's endpoints. */
@@ -78,16 +100,27 @@ final class TrafficAttention {
     }
 
     private void checkServerErrors() {
-        for (RowGroup route : RowGroup.of(fleet.errors().current(fleet.errors().all()), "host", "route")) {
-            if (route.rows().size() >= RecentErrors.THRESHOLD && route.first().has("route")) {
-                String name = routeName(route.text("host"), route.text("route"));
-                warn(
-                        "Route " + name + " returns server errors",
-                        RecentErrors.describe(route.rows()),
-                        Href.to("errors").with("q", route.text("route")),
-                        RunbookSection.SERVER_ERRORS);
+        for (RowGroup errors : RowGroup.of(fleet.errors().current(fleet.errors().all()), "host", "route")) {
+            if (errors.first().has("route")) {
+                checkServerErrors(errors.text("host"), errors.text("route"), errors.rows());
             }
         }
+    }
+
+    private void checkServerErrors(String host, String name, List<DataRow> errors) {
+        TrafficRates rates = fleet.traffic().route(host, name);
+        fleet.errors()
+                .failure(errors, rates, FAILING_PERCENT)
+                .ifPresent(detail -> items.add(new AttentionItem(
+                                rates.level(TrafficCount.SERVER_ERRORS).or(StatusLevel.WARNING),
+                                "Route " + routeName(host, name) + " returns server errors",
+                                detail,
+                                Href.to("errors").with("q", name),
+                                RunbookSection.SERVER_ERRORS)
+                        .explaining(CauseKeys.failingRoute(host, name))
+                        .causedBy(fleet.route(host, name)
+                                .map(route -> CauseKeys.ofErrors(route, TrafficCount.SERVER_ERRORS, errors))
+                                .orElse(List.of()))));
     }
 
     /** Lists a host once instead of several of its routes. */
@@ -112,6 +145,7 @@ final class TrafficAttention {
                                     Href.toRoute(host.id(), name),
                                     route.traffic(),
                                     own)
+                            .map(item -> item.causedBy(CauseKeys.ofErrors(route, TrafficCount.REJECTED, own)))
                             .ifPresent(ofRoutes::add);
                 }
             }

@@ -109,7 +109,8 @@ public final class TrafficRates {
     }
 
     private double latencyMillis(double quantile) {
-        if (!(rate() > 0)) {
+        // The buckets also count the time until an attempt has failed.
+        if (!(rate() > rate(UNANSWERED))) {
             return Double.NaN;
         }
         long[] buckets = new long[BOUNDS_SECONDS.length + 1];

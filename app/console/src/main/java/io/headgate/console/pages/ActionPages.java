@@ -76,7 +76,8 @@ final class ActionPages {
     }
 
     /** Adds the result of a dry run to the page and its form. Returns false if there is nothing to change. */
-    private static boolean preview(PageRequest request, ConsoleAction action, PageView view, InputForm form) throws InterruptedException {
+    private static boolean preview(PageRequest request, ConsoleAction action, PageView view, InputForm form)
+            throws InterruptedException {
         Map<String, String> parameters = request.parameters(action == ConsoleAction.APPLY ? OPTIONS : action.keys);
         parameters.put("dry-run", "true");
         DataRow result;

@@ -24,6 +24,7 @@ import io.headgate.console.view.InputForm.Field;
 import io.headgate.console.view.PageView;
 import io.headgate.console.view.Tabs;
 import io.headgate.fleet.carry.CarriedFileNames;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -154,7 +155,8 @@ final class ConfigurationPages {
                 .buttons(entry -> entry.number() == history.newest()
                         ? List.of()
                         : ConsoleAction.ROLL_BACK.button(request, Long.toString(entry.number())).stream()
- .map(button -> new Button("Roll back to this", button.description(), button.href())).toList());
+                                .map(button -> new Button("Roll back to this", button.description(), button.href()))
+                                .toList());
     }
 
     private static List<Button> rollBack(PageRequest request, String label, long target) {
@@ -177,7 +179,8 @@ final class ConfigurationPages {
         }
         return new Banner(
                 later == 0 ? StatusLevel.NEUTRAL : StatusLevel.WARNING,
-                "This undoes revision " + (target + 1) + (later == 0 ? "." : " and " + Formats.count(later, "later revision") + "."),
+                "This undoes revision " + (target + 1)
+                        + (later == 0 ? "." : " and " + Formats.count(later, "later revision") + "."),
                 lines);
     }
 

@@ -221,7 +221,7 @@ final class DeliveryPages {
                         .add("Senders", Cell.of(ProblemCollector.listed(status.texts("senders")))));
         view.add(events(request, "Waiting events", "waiting")
                 .ifEmpty("No event awaits a retry.")
-                .column("Next attempt", event -> request.time(event.time("nextAttempt"))));
+                .column("Next attempt", event -> Cell.due(event.time("nextAttempt"), request.now())));
         return view.add(events(request, "Dead letters", "dead-letters")
                 .ifEmpty("There is no dead letter.")
                 .buttons(event -> ConsoleAction.RETRY.button(request, event.text("id"), name)));
@@ -264,7 +264,7 @@ final class DeliveryPages {
                         .add("State", Cell.badge(isDead ? StatusLevel.BAD : StatusLevel.NEUTRAL, event.text("state")))
                         .add("Subscription", Cell.of(subscription).linkedTo(Href.to("subscription", subscription)))
                         .add("Published", request.time(event.time("published")))
-                        .add("Next attempt", request.time(event.time("nextAttempt")))
+                        .add("Next attempt", Cell.due(event.time("nextAttempt"), request.now()))
                         .add("Type", Cell.of(content == null ? "" : content.text("type")))
                         .add(
                                 "Body",

@@ -45,7 +45,7 @@ final class LimitPages {
                                 "Allowed",
                                 limit -> Cell.of(limit.sum("concurrency"))
                                         .withNote(limit.first().flag("adaptive") ? "adaptive" : ""))
-                        .number("In flight", limit -> Cell.of(limit.sum("live")))
+                        .number("In flight", limit -> inFlight(fleet, limit))
                         .number("Waiting", limit -> Cell.of(limit.sum("waiting"))),
                 table(request, "Quotas", fleet, "quotas")
                         .column("Limit", limit -> name(limit).linkedTo(Href.to("limit", limit.text("name"))))
@@ -71,6 +71,17 @@ final class LimitPages {
                         limit -> fleet.traffic().limit(limit.text("name")).level()))
                 .toList();
         return new DataTable<>(title, worstFirst).paged(request.self(), table).keyedBy(limit -> limit.text("name"));
+    }
+
+    /** Each node enforces a concurrency limit by itself, so a sum would hide that one is full. */
+    private static Cell inFlight(FleetSnapshot fleet, RowGroup limit) {
+        var full = new RowGroup(limit.rows().stream()
+                .filter(row -> row.count("live") >= row.count("concurrency"))
+                .toList());
+        return full.rows().isEmpty() || fleet.isPerKey(limit.text("name"))
+                ? Cell.of(limit.sum("live"))
+                : Cell.badge(StatusLevel.WARNING, Formats.count(limit.sum("live")))
+                        .withNote("full on " + full.nodes());
     }
 
     private static Cell name(RowGroup limit) {
@@ -128,12 +139,13 @@ final class LimitPages {
 
     private static PageView concurrencyLimit(PageRequest request, String name, RowGroup limit)
             throws InterruptedException {
-        CurrentTraffic traffic = request.fleet().traffic();
+        FleetSnapshot fleet = request.fleet();
+        CurrentTraffic traffic = fleet.traffic();
         var nodes = new DataTable<>("On each node", limit.rows())
                 .paged(request.self(), "nodes")
                 .column("Node", request::nodeOf)
                 .number("Allowed", row -> Cell.of(row.count("concurrency")))
-                .number("In flight", row -> Cell.of(row.count("live")))
+                .number("In flight", row -> inFlight(fleet, new RowGroup(List.of(row))))
                 .number("Waiting", row -> Cell.of(row.count("waiting")));
         return new PageView("Limit " + name)
                 .subtitle(RateCells.WINDOW)

@@ -42,7 +42,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The whole fleet on one page: its traffic, its problems, its sites and its nodes. Stateless. */
 final class OverviewPage {
-    private static final int ROWS = 8;
+    private static final int ROWS = 40;
+
+    /** An older change of a limit is unlikely to be why it rejects requests now. */
+    private static final Duration LIMIT_CHANGE_AGE = Duration.ofHours(1);
 
     /** Beyond these, problems have a common cause, and the lists of pools and endpoints show it better. */
     private static final int MAX_PROBLEMS = 200;
@@ -89,7 +92,8 @@ final class OverviewPage {
                         errorLevel(now))
                 .add(
                         "Latency, p99",
-                        Cell.of(Formats.millis(now.p99Millis())).withNote("p50 " + Formats.millis(now.p50Millis())),
+                        Cell.of(Formats.roughMillis(now.p99Millis()))
+                                .withNote("p50 " + Formats.roughMillis(now.p50Millis())),
                         fleet.attention().stream().anyMatch(item -> item.runbook() == RunbookSection.SLOW_ENDPOINT)
                                 ? StatusLevel.WARNING
                                 : StatusLevel.GOOD)
@@ -171,8 +175,12 @@ final class OverviewPage {
         fleet.attention().stream().limit(MAX_PROBLEMS).forEach(items::add);
         // Last, because they often follow from the problems above.
         items.addAll(steering);
-        items.sort(AttentionItem.WORST_FIRST);
-        return new DataTable<>("Needs attention (" + Formats.count(total) + ")", items)
+        List<AttentionItem> causes = new ArrayList<>();
+        for (AttentionItem item : AttentionItem.withoutSymptoms(items)) {
+            causes.add(item.runbook() == RunbookSection.CONCURRENCY_LIMIT ? withLatestChange(request, item) : item);
+        }
+        causes.sort(AttentionItem.WORST_FIRST);
+        return new DataTable<>("Needs attention (" + Formats.count(total - items.size() + causes.size()) + ")", causes)
                 .paged(request.self(), "problems", ROWS)
                 .keyedBy(AttentionItem::title)
                 .column(
@@ -182,6 +190,20 @@ final class OverviewPage {
                         "Problem",
                         item -> Cell.of(item.title()).linkedTo(item.page()).withNote(item.detail()))
                 .buttons(item -> List.of(new Button("Runbook", "Runbook: " + item.title(), Href.to(item.runbook()))));
+    }
+
+    /** Names a recent revision of a limit, which may have preceded the load that fills it. */
+    private static AttentionItem withLatestChange(PageRequest request, AttentionItem limit)
+            throws InterruptedException {
+        String object = "limits/" + limit.page().parameter("name");
+        return TrafficCharts.marks(request).stream()
+                .filter(change -> change.objects().contains(object)
+                        && change.time().isAfter(request.now().minus(LIMIT_CHANGE_AGE)))
+                .findFirst()
+                .map(change ->
+                        limit.withDetail(limit.detail() + ". " + change.title().replaceFirst(":.*", "")
+                                + " set this limit " + Formats.relative(change.time(), request.now())))
+                .orElse(limit);
     }
 
     static DataTable<SiteConfig> sites(PageRequest request, FleetSnapshot fleet) {

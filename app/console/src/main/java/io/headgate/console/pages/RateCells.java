@@ -95,7 +95,8 @@ final class RateCells {
     }
 
     private static Cell latencyFigure(TrafficRates rates) {
-        return Cell.of(Formats.millis(rates.p99Millis())).withNote("p50 " + Formats.millis(rates.p50Millis()));
+        return Cell.of(Formats.roughMillis(rates.p99Millis()))
+                .withNote("p50 " + Formats.roughMillis(rates.p50Millis()));
     }
 
     private static Cell rejections(TrafficRates rates) {
@@ -130,9 +131,6 @@ final class RateCells {
     }
 
     private static Cell latency(double millis) {
-        // The buckets are too wide for more digits.
-        return millis > 0 && millis < 10
-                ? Cell.of(Formats.millis(Math.max(0.1, Math.rint(10 * millis) / 10)))
-                : TrafficTables.latency(Math.rint(millis));
+        return millis > 0 ? Cell.of(Formats.roughMillis(millis)) : Cell.UNKNOWN;
     }
 }

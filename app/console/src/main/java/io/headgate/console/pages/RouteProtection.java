@@ -180,9 +180,8 @@ record RouteProtection(PageRequest request, FleetSnapshot fleet) {
                     case ConcurrencyLimitConfig concurrency ->
                         new Setting(
                                 "Concurrency limit",
-                                link.linkedTo(Href.to("limits"))
-                                        .withNote((concurrency.isAdaptive() ? "adaptive, " : "") + "at most "
-                                                + concurrency.max() + " requests"),
+                                link.withNote((concurrency.isAdaptive() ? "adaptive, " : "") + "at most "
+                                        + concurrency.max() + " requests"),
                                 limitState("top_keys", name, concurrency.isShadow()));
                 });
     }

@@ -7,6 +7,7 @@ import static io.headgate.systables.TrafficCount.SERVER_ERRORS;
 import static io.headgate.systables.TrafficCount.UNANSWERED;
 
 import io.headgate.console.data.ChangeMark;
+import io.headgate.console.data.ChangeScope;
 import io.headgate.console.data.TimeRange;
 import io.headgate.console.data.TrafficRates;
 import io.headgate.console.data.TrafficSeries;
@@ -22,6 +23,9 @@ import java.util.function.ToDoubleFunction;
 
 /** The charts of one object's traffic, with the changes of that time and the nodes that they lack. Stateless. */
 final class TrafficCharts {
+    /** The palette's purple is too close to the vermilion of 5xx responses. */
+    private static final String VIOLET = "#8250f0";
+
     private TrafficCharts() {}
 
     /** Returns the charts of a host, a route, a pool, an endpoint, a limit or all routes; empty while they load. */
@@ -32,6 +36,7 @@ final class TrafficCharts {
         }
         var charts = new TimeCharts<>(request.self(), series.end(), series.points(), Point::millis)
                 .marking(marks(request))
+                .listing(ChangeScope.of(request.fleet(), key))
                 .lacking(Point::missing);
         return switch (key.kind()) {
             case "limit" -> ofLimit(charts);
@@ -52,7 +57,7 @@ final class TrafficCharts {
                         "% of responses",
                         List.of(
                                 line("4xx", Chart.SKY_BLUE, rates -> rates.percent(CLIENT_ERRORS)),
-                                line("Rejected", Chart.PURPLE, rates -> rates.percent(REJECTED)),
+                                line("Rejected", VIOLET, rates -> rates.percent(REJECTED)),
                                 line("5xx", Chart.VERMILION, rates -> rates.percent(SERVER_ERRORS))))
                 .addLatency("Latency", latency());
     }
@@ -64,7 +69,7 @@ final class TrafficCharts {
                         "% of attempts",
                         List.of(
                                 line("4xx", Chart.SKY_BLUE, rates -> rates.percent(CLIENT_ERRORS)),
-                                line("No response", Chart.PURPLE, rates -> rates.percent(UNANSWERED)),
+                                line("No response", VIOLET, rates -> rates.percent(UNANSWERED)),
                                 line("5xx", Chart.VERMILION, rates -> rates.percent(SERVER_ERRORS))))
                 .addLatency("Time to first byte", latency());
     }
@@ -75,12 +80,9 @@ final class TrafficCharts {
                         "requests/s",
                         List.of(
                                 line("Delayed", Chart.ORANGE, rates -> rates.rate(DELAYED)),
-                                line("Rejected", Chart.PURPLE, rates -> rates.rate(REJECTED)),
+                                line("Rejected", VIOLET, rates -> rates.rate(REJECTED)),
                                 line("Admitted", Chart.SKY_BLUE, TrafficRates::admittedRate)))
-                .add(
-                        "Rejections",
-                        "% of requests",
-                        List.of(line("Rejected", Chart.PURPLE, TrafficRates::rejectedPercent)));
+                .add("Rejections", "% of requests", List.of(line("Rejected", VIOLET, TrafficRates::rejectedPercent)));
     }
 
     private static List<Line<Point>> latency() {

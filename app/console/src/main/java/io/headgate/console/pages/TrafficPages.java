@@ -3,6 +3,8 @@ package io.headgate.console.pages;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.ListenerConfig;
+import io.headgate.configuration.model.RouteTimeouts;
+import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.console.data.DataRow;
 import io.headgate.console.data.EndpointSummary;
@@ -22,11 +24,13 @@ import io.headgate.console.view.InputForm;
 import io.headgate.console.view.PageView;
 import io.headgate.console.view.Tabs;
 import io.headgate.systables.TrafficKey;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The pages that lead from a listener through its hosts, routes and pools to an endpoint. Stateless. */
 final class TrafficPages {
@@ -134,11 +138,8 @@ final class TrafficPages {
         String host = request.parameter("host");
         String name = request.parameter("name");
         FleetSnapshot fleet = request.fleet();
-        RouteSummary route = fleet.host(host).stream()
-                .flatMap(its -> its.routes().stream())
-                .filter(each -> each.config().name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> PageRequest.notFound("route", name + " of host " + host));
+        RouteSummary route =
+                fleet.route(host, name).orElseThrow(() -> PageRequest.notFound("route", name + " of host " + host));
         var tables = new TrafficTables(request, fleet);
         TrafficKey key = TrafficKey.route(host, name);
         return new PageView("Route " + name)
@@ -149,6 +150,7 @@ final class TrafficPages {
                         .add("Host", Cell.of(host).linkedTo(Href.to("host", host)))
                         .add("Matches", Cell.of(route.conditions()))
                         .add("Action", tables.action(route))
+                        .add("Timeout", timeouts(route))
                         .add("Responses", Cell.of(route.responses()).withNote(SINCE_START)))
                 .add(RateCells.responseCards(route.traffic()))
                 .addUnlessEmpty(ErrorReasons.table(request, fleet, host, name))
@@ -156,6 +158,24 @@ final class TrafficPages {
                 .add(new RouteProtection(request, fleet).tables(route))
                 .addUnlessEmpty(tables.pools(pools(fleet, route.config().pools())))
                 .addUnlessEmpty(tables.responsesByNode(route.nodes(), key));
+    }
+
+    private static Cell timeouts(RouteSummary route) {
+        var forwarding = route.config().action().forwarding();
+        if (forwarding == null) {
+            return Cell.UNKNOWN;
+        }
+        RouteTimeouts timeouts = forwarding.timeouts();
+        return Cell.of(timeout(timeouts.request(), "none"))
+                .withNote("per try: " + timeout(timeouts.perTry(), "the pool's") + "; idle tunnel: "
+                        + timeout(timeouts.tunnel(), "none"));
+    }
+
+    private static String timeout(@Nullable Duration timeout, String ifAbsent) {
+        if (timeout == null) {
+            return ifAbsent;
+        }
+        return timeout.equals(DurationBounds.NONE) ? "none" : DurationBounds.format(timeout);
     }
 
     private static List<PoolSummary> pools(FleetSnapshot fleet, List<String> names) {

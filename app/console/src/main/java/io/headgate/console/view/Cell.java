@@ -2,6 +2,7 @@ package io.headgate.console.view;
 
 import io.headgate.console.data.Href;
 import io.headgate.console.data.StatusLevel;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,13 @@ public record Cell(
         return time == null
                 ? UNKNOWN
                 : new Cell(Formats.relative(time, now), "time", Formats.time(time), null, "", null, List.of());
+    }
+
+    /** Returns the time of something that has yet to happen, even if that time has passed. */
+    public static Cell due(@Nullable Instant time, Instant now) {
+        return time == null || time.isAfter(now)
+                ? time(time, now)
+                : of("due").withNote("for " + Formats.duration(Duration.between(time, now)));
     }
 
     /** Returns only buttons, of which there may be none. */

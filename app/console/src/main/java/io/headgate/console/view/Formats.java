@@ -70,6 +70,15 @@ public final class Formats {
         return millis >= 999.5 ? withUnit(millis / 1_000, " s") : withUnit(millis, " ms");
     }
 
+    /** Returns a percentile with two digits and a tilde, because it is interpolated in a wide bucket. */
+    public static String roughMillis(double millis) {
+        if (!Double.isFinite(millis)) {
+            return UNKNOWN;
+        }
+        double step = millis < 10 ? 0.1 : millis < 100 ? 1 : millis < 1_000 ? 10 : 100;
+        return "~" + millis(step * Math.max(1, Math.rint(millis / step)));
+    }
+
     public static String percent(long part, long whole) {
         return withUnit(100.0 * part / whole, "%");
     }

@@ -78,6 +78,7 @@ public final class TimeCharts<T> implements PageBlock {
     private final List<Gap> gaps = new ArrayList<>();
     private Predicate<T> isPartial = _ -> false;
     private List<ChangeMark> marks = List.of();
+    private Predicate<ChangeMark> isRelevant = _ -> true;
 
     /** @param current the page, whose parameter {@code range} selects the period up to {@code end} */
     public TimeCharts(Href current, Instant end, List<T> points, ToLongFunction<T> millis) {
@@ -96,6 +97,12 @@ public final class TimeCharts<T> implements PageBlock {
         marks = changes.stream()
                 .filter(mark -> mark.time().toEpochMilli() >= (long) time.min())
                 .toList();
+        return this;
+    }
+
+    /** Lists only some of the marked changes, until the viewer asks for all. */
+    public TimeCharts<T> listing(Predicate<ChangeMark> relevant) {
+        isRelevant = relevant;
         return this;
     }
 
@@ -124,7 +131,7 @@ public final class TimeCharts<T> implements PageBlock {
         return add(title, unit, lines, /* lowestTop= */ 0, Formats::compact, Formats::compact);
     }
 
-    /** Adds a chart of milliseconds, whose axis is in seconds if they are many. */
+    /** Adds a chart of percentiles in milliseconds, whose axis is in seconds if they are many. */
     public TimeCharts<T> addLatency(String title, List<Line<T>> lines) {
         boolean isLong = lines.stream().anyMatch(line -> peak(line) > LONG_MILLIS);
         return add(
@@ -133,7 +140,7 @@ public final class TimeCharts<T> implements PageBlock {
                 lines,
                 /* lowestTop= */ 0,
                 millis -> Formats.compact(isLong ? millis / 1_000 : millis),
-                Formats::millis);
+                Formats::roughMillis);
     }
 
     /** Adds a chart of whole numbers, whose axis is long enough to need no fractions of one. */
@@ -236,7 +243,11 @@ public final class TimeCharts<T> implements PageBlock {
     @Override
     public String html() {
         boolean listsAll = current.parameter("changes").equals("all");
-        int listed = Math.min(marks.size(), listsAll ? MAX_MARKS : LISTED_MARKS);
+        List<Mark> listed = marks.stream()
+                .filter(mark -> listsAll || isRelevant.test(mark))
+                .limit(listsAll ? MAX_MARKS : LISTED_MARKS)
+                .map(TimeCharts::listed)
+                .toList();
         List<String> lacking = gaps.stream()
                 .flatMap(gap -> gap.nodes.stream())
                 .distinct()
@@ -250,11 +261,13 @@ public final class TimeCharts<T> implements PageBlock {
                 "lacking",
                 line(ProblemCollector.listed(lacking)),
                 "hasMarks",
-                listed > 0,
+                !marks.isEmpty(),
                 "marks",
-                marks.stream().limit(listed).map(TimeCharts::listed).toList(),
+                listed,
                 "earlier",
-                marks.size() > listed ? Formats.count(marks.size() - listed, "earlier change") : "",
+                marks.size() > listed.size()
+                        ? Formats.count(marks.size() - listed.size(), listsAll ? "earlier change" : "other change")
+                        : "",
                 "listsAll",
                 listsAll,
                 "all",

@@ -8,6 +8,7 @@ import io.headgate.systables.SystemColumn;
 import io.headgate.systables.TrafficCount;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,6 +90,109 @@ class AttentionRulesTest {
                 .isEmpty();
     }
 
+    private static List<DataRow> failures(int count, String node, String endpoint, String reason) {
+        return Collections.nCopies(
+                count,
+                row(
+                        "detail pool",
+                        "node",
+                        node,
+                        "time",
+                        NOW.toString(),
+                        "status",
+                        504,
+                        "reason",
+                        reason,
+                        "host",
+                        "shop",
+                        "route",
+                        "pay",
+                        "endpoint",
+                        endpoint));
+    }
+
+    private static Optional<String> failure(int count, String node, TrafficRates rates) {
+        List<DataRow> rows = failures(count, node, "10.0.0.1:80", "timeout");
+        return new RecentErrors(rows, Set.of("old"), NOW).failure(rows, rates, /* minPercent= */ 1);
+    }
+
+    @Test
+    void serverErrorsNeedAShareAsWellAsANumber() {
+        TrafficRates busy = rates(5_000, "server_errors", 10);
+        assertThat(failure(60, "new", busy)).isEmpty();
+        assertThat(failure(4, "new", rates(4, "server_errors", 4))).isEmpty();
+        assertThat(failure(53, "new", rates(40, "server_errors", 20)))
+                .contains("50% of its requests fail, about 120 a minute, the latest with 504 timeout");
+        assertThat(failure(5, "new", rates(3, "server_errors", 0)))
+                .as("little traffic")
+                .isPresent();
+        assertThat(failure(60, "old", busy))
+                .contains("At least 60 requests failed in the last minute, the latest with 504 timeout");
+    }
+
+    private static AttentionItem problem(StatusLevel level, String title) {
+        return new AttentionItem(level, title, "", Href.to("overview"), RunbookSection.SERVER_ERRORS);
+    }
+
+    @Test
+    void aSymptomIsDroppedOnlyIfItsCauseIsListed() {
+        List<DataRow> timeouts = failures(5, "new", "10.0.0.1:80", "timeout");
+        assertThat(CauseKeys.ofTimeouts(timeouts, Stream.of("10.0.0.1:80", "10.0.0.2:80")))
+                .as("another endpoint responds in time")
+                .isEmpty();
+        AttentionItem endpoint =
+                problem(StatusLevel.BAD, "endpoint").causedBy(CauseKeys.ofTimeouts(timeouts, Stream.of("10.0.0.1:80")));
+        AttentionItem route = problem(StatusLevel.WARNING, "route")
+                .explaining(CauseKeys.failingRoute("shop", "pay"))
+                .causedBy(List.of(CauseKeys.revision("shop", "pay", TrafficCount.SERVER_ERRORS)));
+        AttentionItem revision = onset("server_errors", 0, 0, 0, 90, 90).orElseThrow();
+
+        assertThat(AttentionItem.withoutSymptoms(List.of(endpoint))).containsExactly(endpoint);
+        assertThat(AttentionItem.withoutSymptoms(List.of(endpoint, route)))
+                .extracting(item -> item.level() + " " + item.title())
+                .containsExactly("BAD route");
+        assertThat(AttentionItem.withoutSymptoms(List.of(endpoint, route, revision)))
+                .containsExactly(revision);
+    }
+
+    @Test
+    void anAuthenticatorIsCriticalIfAnyNodeHasNoKeys() {
+        DataRow stale = row("node", "name", "staff", "problem", "cannot fetch. The last keys stay in use.");
+        DataRow none =
+                row("node", "name", "staff", "problem", "cannot fetch. Nobody can authenticate until that works.");
+        assertThat(FleetAttention.authenticator(new RowGroup(List.of(stale))).level())
+                .isEqualTo(StatusLevel.WARNING);
+        assertThat(FleetAttention.authenticator(new RowGroup(List.of(stale, none)))
+                        .level())
+                .isEqualTo(StatusLevel.BAD);
+    }
+
+    private static List<String> concurrency(int requests, int rejected, boolean isShadow) {
+        var traffic = new CurrentTraffic(
+                List.of(traffic("limit", "", "slots", "node", "b", "requests", requests, "rejected", rejected)));
+        List<DataRow> nodes = Stream.of("a", "b")
+                .map(node -> row("live", "node", node, "name", "slots", "concurrency", 3, "shadow", isShadow))
+                .toList();
+        return LimitAttention.ofConcurrency(nodes, traffic, _ -> false).stream()
+                .map(item -> item.level() + " " + item.detail())
+                .toList();
+    }
+
+    @Test
+    void aFullConcurrencyLimitIsNamedWithItsNode() {
+        assertThat(concurrency(100, 91, false))
+                .containsExactly("BAD It rejects 91% of them, and allows 3 in flight on b");
+        assertThat(concurrency(100, 91, true)).as("shadow mode").isEmpty();
+        assertThat(concurrency(10_000, 20, false)).as("a small share").isEmpty();
+    }
+
+    @Test
+    void attemptsWithoutAResponseHaveNoTimeToFirstByte() {
+        assertThat(TrafficRates.of(traffic("pool", "", "web", "requests", 9, "unanswered", 9, "up_to_1ms", 9))
+                        .p50Millis())
+                .isNaN();
+    }
+
     private static boolean isSlow(int attempts, String bucket) {
         var traffic = new CurrentTraffic(List.of(
                 traffic("endpoint", "web", "a", "requests", attempts, bucket, attempts),
@@ -159,13 +263,13 @@ class AttentionRulesTest {
                         List.of()))
                 .toList();
         return RevisionAttention.onset(
-                "pay", points.getLast().rates(), points, Duration.ofSeconds(10), revision(7, "hosts/shop"));
+                "shop", "pay", points.getLast().rates(), points, Duration.ofSeconds(10), revision(7, "hosts/shop"));
     }
 
     @Test
     void aRevisionIsBlamedOnlyForErrorsThatBeganWithItAndContinue() {
         AttentionItem item = onset("server_errors", 1, 0, 2, 40, 90, 90).orElseThrow();
-        assertThat(item.title()).isEqualTo("Errors of route pay began with revision 7");
+        assertThat(item.title()).isEqualTo("Errors of route pay of shop began with revision 7");
         assertThat(item.detail()).isEqualTo("5xx responses rose from 1% to 90%. It changed hosts/shop (alice)");
         assertThat(item.page()).hasToString("./revision?number=7");
         assertThat(onset("client_errors", 5, 5, 5, 50, 100)).isPresent();
@@ -191,7 +295,7 @@ class AttentionRulesTest {
         List<TrafficSeries.Point> points = List.of(
                 new TrafficSeries.Point(NOW.plusSeconds(30).toEpochMilli(), rates(100, "rejected", 0), List.of()),
                 new TrafficSeries.Point(NOW.plusSeconds(50).toEpochMilli(), flood, List.of()));
-        assertThat(RevisionAttention.onset("pay", flood, points, Duration.ofSeconds(10), revision(7)))
+        assertThat(RevisionAttention.onset("shop", "pay", flood, points, Duration.ofSeconds(10), revision(7)))
                 .isEmpty();
     }
 

@@ -2,6 +2,7 @@ package io.headgate.console.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,5 +25,18 @@ class FormatsTest {
     @Test
     void untrustedTextIsOneBoundedLineThatCannotReorderItsNeighbours() {
         assertThat(Formats.line("a\n" + (char) 0x202e + "b😀 and more", 5)).isEqualTo("a\\u000a\\u202eb…");
+    }
+
+    @Test
+    void percentilesAreApproximate() {
+        assertThat(Formats.roughMillis(2_487)).isEqualTo("~2.5 s");
+        assertThat(Formats.roughMillis(0.31)).isEqualTo("~0.3 ms");
+        assertThat(Formats.roughMillis(Double.NaN)).isEqualTo(Formats.UNKNOWN);
+    }
+
+    @Test
+    void aNextAttemptIsNeverInThePast() {
+        assertThat(Cell.due(Instant.EPOCH, Instant.EPOCH.plusSeconds(50)))
+                .isEqualTo(Cell.of("due").withNote("for 50 s"));
     }
 }
