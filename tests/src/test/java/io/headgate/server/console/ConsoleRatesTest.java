@@ -86,19 +86,26 @@ class ConsoleRatesTest {
     }
 
     @Test
-    void theOverviewNamesAFullConcurrencyLimitInsteadOfItsRoute() throws Exception {
+    void theOverviewListsCausesWithoutTheirSymptoms() throws Exception {
         // A backend that never accepts keeps the first request in flight.
-        try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (var silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             String text = """
                 admin: { bind: "127.0.0.1:%d" }
                 listeners: { web: { bind: "127.0.0.1:%d" } }
                 announce: 0s
                 drain: 1s
                 limits: { slots: { concurrency: %d } }
-                hosts: { "*": { routes: [{ name: app, pool: app, limits: [slots] }] } }
-                pools: { app: { endpoints: ["127.0.0.1:%d"] } }
+                authenticators:
+                  staff: { jwt: { issuer: "https://id.test", audience: [api], jwks: "http://127.0.0.1:%d/keys" } }
+                hosts:
+                  "*":
+                    routes:
+                      - { name: login, match: { path: /login }, auth: staff, respond: { body: ok } }
+                      - { name: hasty, match: { path: /gone }, pool: other, timeout: 5ms }
+                      - { name: app, pool: app, limits: [slots] }
+                pools: { app: { endpoints: ["127.0.0.1:%5$d"] }, other: { endpoints: ["127.0.0.1:%5$d"] } }
                 """;
-            DurableFiles.replaceTarget(file, text.formatted(port, web, 9, silent.getLocalPort()));
+            DurableFiles.replaceTarget(file, text.formatted(port, web, 9, backend.port(), silent.getLocalPort()));
             try (LiveCommand node = LiveCommand.start(
                     "run",
                     file.toString(),
@@ -109,7 +116,7 @@ class ConsoleRatesTest {
                     "--data",
                     file.resolveSibling("data").toString())) {
                 node.await("ready:");
-                DurableFiles.replaceTarget(file, text.formatted(port, web, 1, silent.getLocalPort()));
+                DurableFiles.replaceTarget(file, text.formatted(port, web, 1, backend.port(), silent.getLocalPort()));
                 node.await("revision 2 is active");
                 try (var first = new Socket(InetAddress.getLoopbackAddress(), web)) {
                     first.getOutputStream()
@@ -119,7 +126,10 @@ class ConsoleRatesTest {
                                             "overview",
                                             "critical Concurrency limit slots rejects .* Revision 2 set this limit")
                                     .text())
-                            .doesNotContain("returns server errors");
+                            .contains(
+                                    "critical Authenticator staff cannot fetch its keys",
+                                    "Route hasty of * returns server errors")
+                            .doesNotContain("Route app of", "route login", "of pool other");
                 }
             }
         }

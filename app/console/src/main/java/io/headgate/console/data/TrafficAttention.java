@@ -75,9 +75,12 @@ final class TrafficAttention {
     /** Returns the keys of the routes whose timeout is the only reason why an endpoint fails or is ejected. */
     private List<String> timedOutRoutes(EndpointSummary endpoint) {
         RecentErrors errors = fleet.errors();
+        List<DataRow> own = errors.of(endpoint.pool(), endpoint.id());
+        // Retries can hide the failures of an ejected endpoint, so the absence of other errors is not enough.
         if (!(endpoint.state().equals("failing") || endpoint.state().equals("ejected"))
-                || !errors.current(errors.of(endpoint.pool(), endpoint.id())).stream()
-                        .allMatch(CauseKeys::isTimeout)) {
+                || own.isEmpty()
+                || !CauseKeys.isTimeout(own.getFirst())
+                || !errors.current(own).stream().allMatch(CauseKeys::isTimeout)) {
             return List.of();
         }
         return timeoutsByPool.computeIfAbsent(
