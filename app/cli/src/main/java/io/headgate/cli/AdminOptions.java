@@ -10,7 +10,6 @@ import io.headgate.configuration.model.AdminConfig;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.configuration.yaml.ConfigProblem;
-import io.headgate.configuration.yaml.TextFile;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -91,13 +90,19 @@ public final class AdminOptions {
         String token;
         SSLContext tls;
         try {
-            token = tokenFile == null
-                    ? System.getenv("HEADGATE_TOKEN")
-                    : TextFile.read(tokenFile).strip();
+            token = AdminToken.read(tokenFile);
+        } catch (IOException e) {
+            throw new ParameterException(spec.commandLine(), ErrorText.of(e), e);
+        }
+        try {
             tls = isTls ? AdminCertificate.client(authority) : null;
         } catch (IOException e) {
+            String file = String.valueOf(authority);
+            String reason = ErrorText.of(e);
             throw new ParameterException(
-                    spec.commandLine(), "cannot read --cacert or --token-file: " + ErrorText.of(e), e);
+                    spec.commandLine(),
+                    "--cacert: " + (authority == null || reason.contains(file) ? reason : file + ": " + reason),
+                    e);
         }
         try {
             return new AdminClient(address, tls, token);

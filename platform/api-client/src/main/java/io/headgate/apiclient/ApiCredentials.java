@@ -114,7 +114,9 @@ public interface ApiCredentials {
             throw new IOException(
                     file + " is too large for a password or token (expected: at most " + MAX_SECRET_BYTES + " bytes)");
         }
-        String secret = new String(Files.readAllBytes(file), StandardCharsets.UTF_8).strip();
+        String secret = new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
+                .replace("\uFEFF", "")
+                .strip();
         if (secret.isEmpty()) {
             throw new IOException(file + " is empty. It must contain the password or token.");
         }

@@ -3,13 +3,13 @@ package io.headgate.cli.sql;
 import io.headgate.base.AddressText;
 import io.headgate.base.ErrorText;
 import io.headgate.cli.AdminOptions;
+import io.headgate.cli.AdminToken;
 import io.headgate.cli.CommandError;
 import io.headgate.cli.DurationConverter;
 import io.headgate.cli.StoreTlsOptions;
 import io.headgate.component.config.SecretFile;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.SqlConfig;
-import io.headgate.configuration.yaml.TextFile;
 import io.headgate.member.StoreEndpoint;
 import java.io.Console;
 import java.io.IOException;
@@ -170,9 +170,7 @@ public final class SqlCommand implements Callable<Integer> {
     private Connection connect(List<StoreEndpoint> asked) throws SQLException, IOException {
         var properties = new Properties();
         properties.setProperty("user", user);
-        String token = tokenFile == null
-                ? System.getenv("HEADGATE_TOKEN")
-                : TextFile.read(tokenFile).strip();
+        String token = AdminToken.read(tokenFile);
         if (token != null) {
             properties.setProperty("password", token);
         }

@@ -153,7 +153,8 @@ final class OidcReader {
         if (issuer == null || clientId == null || secret == null) {
             return null;
         }
-        var client = new OidcConfig.Client(clientId, secret.content());
+        // The content has one character per byte, so a byte order mark is three.
+        var client = new OidcConfig.Client(clientId, secret.content().replaceFirst("^\u00EF\u00BB\u00BF", ""));
         return new Registration(
                 issuer,
                 trust,

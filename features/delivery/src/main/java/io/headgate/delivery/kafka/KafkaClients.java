@@ -154,7 +154,8 @@ record KafkaClients(KafkaTopicConfig config, int maxEventBytes) {
 
     private static void addLogin(KafkaTopicConfig.Sasl sasl, Map<String, Object> settings) throws IOException {
         Class<?> module = sasl.mechanism().equals("PLAIN") ? PlainLoginModule.class : ScramLoginModule.class;
-        String password = Files.readString(sasl.passwordFile()).strip();
+        String password =
+                Files.readString(sasl.passwordFile()).replace("\uFEFF", "").strip();
         settings.put(SaslConfigs.SASL_MECHANISM, sasl.mechanism());
         settings.put(
                 SaslConfigs.SASL_JAAS_CONFIG,

@@ -113,7 +113,7 @@ public final class PostgresConnection implements AutoCloseable {
 
     public static String readPassword(String site, Path file) {
         try {
-            return Files.readString(file).strip();
+            return Files.readString(file).replace("\uFEFF", "").strip();
         } catch (IOException e) {
             throw new DataStoreException(Kind.SETUP, site + ": cannot read the password file " + file, e);
         }

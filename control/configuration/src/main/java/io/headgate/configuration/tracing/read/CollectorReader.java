@@ -1,5 +1,8 @@
 package io.headgate.configuration.tracing.read;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.tls.CertificateFiles;
 import io.headgate.configuration.tls.HttpUrls;
@@ -195,8 +198,9 @@ public final class CollectorReader {
             return null;
         }
         boolean isOnNodesOnly = file.content().isEmpty();
-        return isOnNodesOnly || HEADER_VALUE.accepts(file.content())
-                ? file.content()
+        String text = new String(file.content().getBytes(ISO_8859_1), UTF_8).replace("\uFEFF", "");
+        return isOnNodesOnly || HEADER_VALUE.accepts(text)
+                ? text
                 : value.error(
                         Kind.FILE, file.path() + " is not a header value (expected: " + HEADER_VALUE.expected() + ")");
     }
