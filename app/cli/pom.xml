@@ -14,6 +14,7 @@
 
   <dependencies>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-base</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-libc</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-coordination</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-report</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-pki</artifactId></dependency>

@@ -67,6 +67,9 @@ final class OrdinaryMistakesTest {
         StubBackend api = StubBackend.start(_ -> StubBackend.Reply.json(200, "{\"ok\":true}"));
         SOCKETS.add(api);
         PLACES.put("$API", "127.0.0.1:" + api.port());
+        StubBackend missing = StubBackend.start(_ -> StubBackend.Reply.of(404));
+        SOCKETS.add(missing);
+        PLACES.put("$MISSING", "127.0.0.1:" + missing.port());
 
         Instant now = Instant.now();
         var ca = CertificateIssuer.create("ca", now.minus(Duration.ofDays(9)), Duration.ofDays(30));
@@ -142,6 +145,11 @@ final class OrdinaryMistakesTest {
             status --admin $DOWN                                  | cannot connect to $DOWN
             status --admin $SSH                                   | the response is not HTTP
             status --admin $WEB                                   | the response is not from a Headgate node
+            tail --admin $DOWN --token-file $DIR/ca.pem           | ca.pem must hold one token on one line
+            sql --endpoints $DOWN --token-file $DIR/ca.pem        | ca.pem must hold one token on one line
+            status --admin $DOWN --token-file $DIR                | cannot read $DIR: Is a directory
+            status --admin $DOWN --cacert $DIR                    | $DIR
+            tail --admin $MISSING                                 | Check that this is a node's admin address
             rollout status --admin $API                           | the response is not from a Headgate node
             sql --endpoints $DOWN -c select                       | $DOWN: Connection refused
             status --admin https://$SSH                           | the peer does not speak TLS

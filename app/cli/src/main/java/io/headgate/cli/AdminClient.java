@@ -14,6 +14,7 @@ import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.Proxy;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -173,23 +175,39 @@ public final class AdminClient {
     }
 
     private int responseCode(HttpURLConnection connection) throws IOException {
-        connection.connect();
+        try {
+            connection.connect();
+        } catch (SocketTimeoutException | SSLException e) {
+            // A node without a certificate waits for the end of a request line, or responds in plain text.
+            String reason = ErrorText.of(e);
+            if (reason.equals("Read timed out") || reason.equals("the peer does not speak TLS")) {
+                throw new WrongSchemeException(
+                        address + ": " + (e instanceof SSLException ? reason : "the TLS handshake timed out")
+                                + ". If the admin port has no certificate, use --admin http://" + address
+                                + " without --cacert.",
+                        e);
+            }
+            throw e;
+        }
         try {
             return connection.getResponseCode();
         } catch (SocketException e) {
             // A node with a certificate closes the connection when it reads plain HTTP.
-            throw tls == null ? new TlsExpectedException(address, e) : e;
-        }
-    }
-
-    /** A plain HTTP request that the server accepted and then dropped. The message is complete. */
-    private static final class TlsExpectedException extends IOException {
-        TlsExpectedException(EndpointAddress address, IOException cause) {
-            super(
+            if (tls != null) {
+                throw e;
+            }
+            throw new WrongSchemeException(
                     address + " closed the connection without an HTTP response, as an admin port with TLS does. Use"
                             + " --admin https://" + address
                             + ", with --cacert FILE if a private CA signed its certificate.",
-                    cause);
+                    e);
+        }
+    }
+
+    /** A failure which suggests that only one side uses TLS. The message is complete. */
+    private static final class WrongSchemeException extends IOException {
+        WrongSchemeException(String message, IOException cause) {
+            super(message, cause);
         }
     }
 
@@ -199,7 +217,7 @@ public final class AdminClient {
             return "cannot connect to " + address + ". Check that a node is running with admin: { bind: \"" + address
                     + "\" }.";
         }
-        return failure instanceof TlsExpectedException
+        return failure instanceof WrongSchemeException
                 ? String.valueOf(failure.getMessage())
                 : address + ": " + ErrorText.of(failure) + ". Check that this is a node's admin address.";
     }

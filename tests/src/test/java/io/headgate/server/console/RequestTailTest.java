@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.base.Json;
 import io.headgate.server.testing.LiveCommand;
+import io.headgate.server.testing.QuickJava;
 import io.headgate.server.testing.RunningNode;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.testing.RunningStore.Run;
 import io.headgate.systables.tail.TailUpdate;
 import io.headgate.systables.tail.TailedRequest;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import io.headgate.testkit.StubBackend;
 import io.headgate.testkit.StubBackend.Reply;
@@ -337,6 +339,52 @@ class RequestTailTest {
                     .orElseThrow();
             assertThat(Json.read(line.getBytes(UTF_8), TailedRequest.class).status())
                     .isEqualTo(403);
+        }
+    }
+
+    @Test
+    void aFilterWarnsOnceOfWhatTheConfigurationLacks() throws Exception {
+        try (var right = new Tail("route=flaky&pool=flaky&endpoint=127.0.0.1:" + backend.port());
+                LiveCommand wrong =
+                        command("--for", "1ms", "--route", "chekout", "--pool", "nope", "--endpoint", "127.0.0.1:1");
+                LiveCommand noUnit = command("--min-duration", "500")) {
+            assertThat(right.poll("").warnings()).isEmpty();
+            assertThat(wrong.ended()).isZero();
+            assertThat(wrong.said())
+                    .containsOnlyOnce("has no route chekout.")
+                    .contains("has no pool nope.", "has no endpoint 127.0.0.1:1.");
+            assertThat(noUnit.ended()).isEqualTo(2);
+            assertThat(noUnit.said()).contains("--min-duration: 500 (expected: a duration such as");
+
+            node.apply(
+                    "{ listeners: { web: { bind: '127.0.0.1:1' } }, hosts: { '*': { routes: [{ respond: {} }] } } }",
+                    RunningNode.ANY_PORT);
+            assertThat(right.poll("").warnings()).anyMatch(warning -> warning.endsWith("has no route flaky."));
+        } finally {
+            apply();
+        }
+    }
+
+    @Test
+    void theCommandEndsItsTailWhenItsReaderExitsAlthoughNoRequestArrives() throws Exception {
+        Process tail = new ProcessBuilder(QuickJava.headgate(
+                        List.of("-cp", System.getProperty("java.class.path")),
+                        "tail",
+                        "--host",
+                        "unread.test",
+                        "--admin",
+                        "127.0.0.1:" + node.adminAddress().getPort(),
+                        "--token-file",
+                        directory.resolve("token").toString()))
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        try {
+            tail.getInputStream().close();
+            assertThat(tail.waitFor(Await.LIMIT)).isTrue();
+            assertThat(tail.exitValue()).isZero();
+            assertThat(node.log.since(0)).anyMatch(event -> event.message().contains("{host=unread.test}: ended:"));
+        } finally {
+            tail.destroyForcibly();
         }
     }
 

@@ -4,6 +4,7 @@ import io.headgate.cli.AdminClient;
 import io.headgate.cli.AdminOptions;
 import io.headgate.cli.CommandError;
 import io.headgate.cli.OutputOption;
+import io.headgate.cli.StandardOutput;
 import io.headgate.node.status.NodeState;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -49,10 +50,11 @@ public final class StatusCommand implements Callable<Integer> {
         if (!watch) {
             return show(client, "");
         }
-        while (true) {
+        while (!StandardOutput.isClosed(spec)) {
             show(client, output == OutputOption.Format.TABLE ? REDRAW : "");
             TimeUnit.NANOSECONDS.sleep(WATCH_INTERVAL.toNanos());
         }
+        return CommandLine.ExitCode.OK;
     }
 
     private int show(AdminClient client, String before) {

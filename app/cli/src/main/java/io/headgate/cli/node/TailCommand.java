@@ -10,6 +10,7 @@ import io.headgate.cli.AdminOptions;
 import io.headgate.cli.CommandError;
 import io.headgate.cli.DurationConverter;
 import io.headgate.cli.OutputOption;
+import io.headgate.cli.StandardOutput;
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.systables.tail.TailFilter;
 import io.headgate.systables.tail.TailUpdate;
@@ -75,9 +76,8 @@ public final class TailCommand implements Callable<Integer> {
     @Option(
             names = "--min-duration",
             paramLabel = "DURATION",
-            converter = DurationConverter.class,
             description = "Only requests that took at least this long, such as 500ms.")
-    private @Nullable Duration minDuration;
+    private String minDuration = "";
 
     @Option(names = "--pool", paramLabel = "NAME", description = "Only this pool.")
     private String pool = "";
@@ -136,7 +136,7 @@ public final class TailCommand implements Callable<Integer> {
             try {
                 AdminClient.Reply reply = client.get(isLast ? path + "&last=true" : path);
                 if (reply.status() != 200 && (previous == null || reply.status() < 500)) {
-                    return CommandError.say(spec, refusal(reply));
+                    return CommandError.say(spec, refusal(client, reply));
                 }
                 startNanos = previous == null ? System.nanoTime() : startNanos;
                 boolean wantsMore = print(parse(reply));
@@ -173,7 +173,7 @@ public final class TailCommand implements Callable<Integer> {
                     "client",
                     String.join(",", clients),
                     "min-duration",
-                    minDuration == null ? "" : DurationBounds.format(minDuration),
+                    minDuration,
                     "pool",
                     pool,
                     "endpoint",
@@ -190,12 +190,14 @@ public final class TailCommand implements Callable<Integer> {
         return path.toString();
     }
 
-    private static String refusal(AdminClient.Reply reply) throws IOException {
+    private static String refusal(AdminClient client, AdminClient.Reply reply) throws IOException {
         return switch (reply.status()) {
             case 401, 403 ->
                 reply.told(AdminServer.Refusal.class, AdminServer.Refusal::error)
                         + ". Create a token with headgate token NAME --role admin, add it to admin.tokens, and pass --token-file or set $HEADGATE_TOKEN.";
-            case 404 -> "the node has no request tail. Upgrade it, or pass the --admin address of another node.";
+            case 404 ->
+                client.address() + " has no request tail. Check that this is a node's admin address (admin.bind)."
+                        + " If it is, upgrade the node, or pass the --admin address of another one.";
             default -> reply.refusal();
         };
     }
@@ -221,7 +223,7 @@ public final class TailCommand implements Callable<Integer> {
                 case TABLE -> TailText.lines(request, printsSteps).forEach(out::println);
             }
         }
-        boolean isClosed = out.checkError();
+        boolean isClosed = StandardOutput.isClosed(spec);
         TailText.notices(previous, update).forEach(this::notify);
         previous = update;
         count -= requests.size();

@@ -5,6 +5,9 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A streaming gRPC call whose responses a blocking thread takes one by one. It requests the next only after one is
@@ -51,7 +54,23 @@ public final class BlockingResponseStream<Q, R> implements AutoCloseable {
      */
     public R take() throws InterruptedException {
         call.request(1);
-        return switch (arrivals.take()) {
+        return message(arrivals.take());
+    }
+
+    /** Like {@link #take}, but returns null once {@code isAbandoned} holds, which it tests every second. */
+    public @Nullable R takeUnless(BooleanSupplier isAbandoned) throws InterruptedException {
+        call.request(1);
+        while (!isAbandoned.getAsBoolean()) {
+            Arrival<R> arrival = arrivals.poll(1, TimeUnit.SECONDS);
+            if (arrival != null) {
+                return message(arrival);
+            }
+        }
+        return null;
+    }
+
+    private R message(Arrival<R> arrival) {
+        return switch (arrival) {
             case Arrival.Message<R>(var message) -> message;
             case Arrival.End<R>(var status) ->
                 throw (status.isOk() ? Status.UNAVAILABLE.withDescription("the server ended the stream") : status)

@@ -1,6 +1,7 @@
 package io.headgate.cli.store;
 
 import io.headgate.base.Json;
+import io.headgate.cli.StandardOutput;
 import io.headgate.cli.StoreClientOptions;
 import io.headgate.cli.StoreClientOptions.Session;
 import io.headgate.cli.StoreOutputFormat;
@@ -16,6 +17,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -73,6 +76,9 @@ final class StoreWatchCommand implements Callable<Integer> {
             }
             while (true) {
                 WatchResponse last = watch(session, range);
+                if (last == null) {
+                    return CommandLine.ExitCode.OK;
+                }
                 if (!EtcdAccessDenied.isCancelReasonOf(last)) {
                     return client.failed(cancelled(last));
                 }
@@ -94,8 +100,8 @@ final class StoreWatchCommand implements Callable<Integer> {
                         .build());
     }
 
-    /** Prints the events from {@link #next} on, and returns the response that cancels the watch. */
-    private WatchResponse watch(Session session, KeyRangeOptions.Range range) throws InterruptedException {
+    /** Prints events from {@link #next} on. Returns the response that cancels the watch; null if the output closes. */
+    private @Nullable WatchResponse watch(Session session, KeyRangeOptions.Range range) throws InterruptedException {
         try (var stream = new BlockingResponseStream<WatchRequest, WatchResponse>(
                 session.connection().open(EtcdMethods.WATCH))) {
             stream.send(WatchRequest.newBuilder()
@@ -106,8 +112,8 @@ final class StoreWatchCommand implements Callable<Integer> {
                             .setPrevKv(withPrevious))
                     .build());
             while (true) {
-                WatchResponse response = stream.take();
-                if (response.getCanceled()) {
+                WatchResponse response = stream.takeUnless(() -> StandardOutput.isClosed(spec));
+                if (response == null || response.getCanceled()) {
                     return response;
                 }
                 if (next == 0) {

@@ -9,6 +9,7 @@ import io.headgate.base.Attempt;
 import io.headgate.base.Json;
 import io.headgate.configuration.model.AdminRole;
 import io.headgate.node.status.TailRow;
+import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.proxy.trace.RequestWatcher;
 import io.headgate.systables.PeerDocument;
 import io.headgate.systables.PeerQueryClient;
@@ -45,6 +46,7 @@ final class FleetTail {
 
     private final String self;
     private final Consumer<@Nullable RequestWatcher> proxy;
+    private final Supplier<ProxySnapshot> active;
     private final @Nullable PeerQueryClient peers;
     private final EventLog events;
     private final Supplier<CompletionStage<List<String>>> lostNodes;
@@ -59,12 +61,14 @@ final class FleetTail {
     FleetTail(
             String self,
             Consumer<@Nullable RequestWatcher> proxy,
+            Supplier<ProxySnapshot> active,
             @Nullable PeerQueryClient peers,
             Supplier<CompletionStage<List<String>>> lostNodes,
             EventLog events) {
         this.lostNodes = lostNodes;
         this.self = self;
         this.proxy = proxy;
+        this.active = active;
         this.peers = peers;
         this.events = events;
         captures = new TailCaptures(self);
@@ -82,7 +86,9 @@ final class FleetTail {
             capture = session.request(limit, isLast);
         }
         Map<String, CaptureBatch> batches = collect(capture, filter.node());
+        List<String> warnings = filter.warnings(self, active.get());
         synchronized (this) {
+            session.noteFilterWarnings(warnings);
             TailUpdate update = session.merge(batches, limit, Instant.now());
             if (isLast && sessions.close(session)) {
                 audit(session, "ended: " + session.summary());

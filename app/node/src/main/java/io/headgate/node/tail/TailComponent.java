@@ -40,7 +40,12 @@ public final class TailComponent implements NodeComponent {
         FleetTail opened = tail;
         if (opened == null) {
             opened = new FleetTail(
-                    tables.self(), context.proxy()::watchRequests, tables.peerClient(), lostNodes(), context.events());
+                    tables.self(),
+                    context.proxy()::watchRequests,
+                    context.proxy()::snapshot,
+                    tables.peerClient(),
+                    lostNodes(),
+                    context.events());
             tail = opened;
         }
         return opened;

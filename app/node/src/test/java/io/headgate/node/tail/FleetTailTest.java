@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.headgate.admin.AdminServer.Request;
 import io.headgate.configuration.model.AdminRole;
 import io.headgate.node.status.TailRow;
+import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.proxy.trace.RequestWatcher;
 import io.headgate.systables.PeerDocument;
 import io.headgate.systables.tail.TailLimits;
@@ -22,7 +23,13 @@ class FleetTailTest {
     private final EventLog events = new EventLog(InstantSource.system());
     private @Nullable RequestWatcher watcher;
     private final CompletableFuture<List<String>> lost = new CompletableFuture<>();
-    private final FleetTail tail = new FleetTail("a", next -> watcher = next, /* peers= */ null, () -> lost, events);
+    private final FleetTail tail = new FleetTail(
+            "a",
+            next -> watcher = next,
+            () -> new ProxySnapshot(1, List.of(), List.of()),
+            /* peers= */ null,
+            () -> lost,
+            events);
 
     private TailUpdate poll(Map<String, String> parameters) throws InterruptedException {
         return tail.poll(new Request(parameters, /* accept= */ null, "ada", AdminRole.ADMIN, "192.0.2.1", new byte[0]));

@@ -4,11 +4,15 @@ import io.headgate.base.AddressText;
 import io.headgate.base.IpNetwork;
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.proxy.message.CidrSet;
+import io.headgate.proxy.route.HttpListener;
+import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.proxy.route.Route;
+import io.headgate.proxy.route.VirtualHost;
 import io.headgate.proxy.trace.RequestTrace;
 import io.headgate.proxy.trace.TraceStep;
 import io.headgate.proxy.upstream.Pool;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
@@ -121,6 +125,35 @@ public final class TailFilter {
         return parameters.get("node");
     }
 
+    /** Returns a warning for each route, pool or endpoint of this filter that a node's configuration lacks. */
+    public List<String> warnings(String node, ProxySnapshot active) {
+        List<String> absent = new ArrayList<>();
+        if (route != null && routes(active).noneMatch(each -> each.name().equals(route))) {
+            absent.add("route " + route);
+        }
+        if (pool != null
+                && active.pools().stream().noneMatch(each -> each.name().equals(pool))) {
+            absent.add("pool " + pool);
+        }
+        if (endpoint != null
+                && active.pools().stream()
+                        .flatMap(each -> each.endpoints().stream())
+                        .noneMatch(each -> hasLabel(each, endpoint))) {
+            absent.add("endpoint " + endpoint);
+        }
+        return absent.stream()
+                .map(name -> "The active configuration of " + node + " has no " + name + ".")
+                .toList();
+    }
+
+    private static Stream<Route> routes(ProxySnapshot snapshot) {
+        return snapshot.listeners().stream()
+                .flatMap(listener -> listener instanceof HttpListener http
+                        ? http.hosts().all().stream()
+                        : Stream.<VirtualHost>empty())
+                .flatMap(each -> Stream.concat(each.routes().all().stream(), each.byName().values().stream()));
+    }
+
     /** Tests the conditions that are known when a request has been routed, so that others need no record. */
     boolean mayMatch(@Nullable Route routed, byte[] client) {
         return (route == null || (routed != null && route.equals(routed.name())))
@@ -149,11 +182,15 @@ public final class TailFilter {
     private static boolean hasTried(String label, RequestTrace request) {
         for (TraceStep step : request.steps()) {
             Pool.Endpoint tried = step.endpoint();
-            if (tried != null && (label.equals(tried.label()) || isAtSite(label, tried.label()))) {
+            if (tried != null && hasLabel(tried, label)) {
                 return true;
             }
         }
         return false;
+    }
+
+    private static boolean hasLabel(Pool.Endpoint endpoint, String label) {
+        return label.equals(endpoint.label()) || isAtSite(label, endpoint.label());
     }
 
     private static boolean isAtSite(String address, String label) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** One viewer's tail: it merges the batches of all nodes, and keeps the latest requests. Not thread-safe. */
 public final class TailSession {
@@ -46,6 +47,7 @@ public final class TailSession {
     private long shown;
     private boolean hasPolled;
     private List<String> nodes = List.of();
+    private List<String> filterWarnings = List.of();
     private final SequencedMap<String, String> missing = new LinkedHashMap<>();
 
     /** The time from which a node that was absent has been watched without a gap. */
@@ -126,6 +128,11 @@ public final class TailSession {
         }
     }
 
+    /** Replaces the warnings about the filter, which every later update includes. */
+    public void noteFilterWarnings(List<String> warnings) {
+        filterWarnings = warnings;
+    }
+
     /** Notes nodes that the store lists as lost. Polls do not reach them, but they may still serve clients. */
     public void noteLost(List<String> lost) {
         lost.stream()
@@ -157,9 +164,11 @@ public final class TailSession {
                 missing.entrySet().stream()
                         .map(each -> new TailUpdate.MissingNode(each.getKey(), each.getValue()))
                         .toList(),
-                gaps.entrySet().stream()
-                        .map(each -> "Requests of " + each.getKey() + " before "
-                                + each.getValue().truncatedTo(ChronoUnit.SECONDS) + " may be missing.")
+                Stream.concat(
+                                filterWarnings.stream(),
+                                gaps.entrySet().stream()
+                                        .map(each -> "Requests of " + each.getKey() + " before "
+                                                + each.getValue().truncatedTo(ChronoUnit.SECONDS) + " may be missing."))
                         .toList());
     }
 
