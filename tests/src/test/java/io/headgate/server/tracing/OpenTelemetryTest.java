@@ -428,6 +428,30 @@ final class OpenTelemetryTest {
         }
     }
 
+    @Test
+    void aNewCollectorStartsWithoutAProblemAndItsFailureAndTheLossAtShutdownAreLogged() throws Exception {
+        var component = new TracingComponent(node.context(directory, null), Map.of("OTEL_BSP_SCHEDULE_DELAY", "1"));
+        try (component) {
+            node.apply(RESPONDS, null);
+            for (String protocol : List.of(HTTP, "grpc")) {
+                String wrongPort = collector.url(protocol.equals(HTTP) ? "grpc" : HTTP);
+                apply(component, "tracing: { endpoint: '%s', protocol: %s }\n".formatted(wrongPort, protocol));
+                assertThat(String.valueOf(status(component).problem())).doesNotContain("protocol to grpc");
+                component.maintain();
+                node.request("web", "/");
+                Await.until("a problem", () -> status(component).problem() != null);
+                component.maintain();
+            }
+        }
+        assertThat(node.log.since(0).stream()
+                        .filter(event -> event.kind() == NodeEvent.Kind.TRACING)
+                        .map(NodeEvent::message))
+                .satisfiesExactly(
+                        first -> assertThat(first).endsWith("set tracing.protocol to grpc."),
+                        second -> assertThat(second).endsWith("set tracing.protocol to http/protobuf."),
+                        last -> assertThat(last).matches("(1 span was|2 spans were) lost at shutdown: .*"));
+    }
+
     private void apply(TracingComponent component, String tracing) throws IOException {
         NodeComponent.Change change = component.prepare(RunningNode.read(tracing + RESPONDS), node.proxy.snapshot());
         change.beforeSwap();

@@ -72,12 +72,14 @@ final class ReferencedCertificateFiles implements CertificateFiles {
         if (files.isElsewhere(path, value)) {
             return new Loaded<>(path, "");
         }
-        byte[] bytes = ReferencedFiles.bytes(path, value, MAX_SECRET_BYTES, "a key file");
+        byte[] bytes = ReferencedFiles.bytes(path, value, MAX_SECRET_BYTES, "a file with the secret");
         if (bytes == null) {
             return null;
         }
         String text = new String(bytes, ISO_8859_1).strip();
-        return text.isEmpty() ? value.error(Kind.FILE, path + " is empty (expected: a key)") : new Loaded<>(path, text);
+        return text.isEmpty()
+                ? value.error(Kind.FILE, path + " is empty (expected: the secret)")
+                : new Loaded<>(path, text);
     }
 
     @Override

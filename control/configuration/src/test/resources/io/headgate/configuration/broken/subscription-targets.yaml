@@ -24,4 +24,4 @@ subscriptions:
 #> 13:35 subscriptions.fragment.url: https://example.com/#a (expected: an http or https URL of at most 2048 ASCII characters, without user information or fragment)
 #> 14:33 subscriptions.scheme.url: file:///etc/hosts (expected: an http or https URL of at most 2048 ASCII characters, without user information or fragment)
 #> 15:73 subscriptions.secrets.secret-files[0]: FOLDER/eab.key is not a signing secret (expected: whsec_ followed by 24 to 64 bytes in base64)
-#> 15:82 subscriptions.secrets.secret-files[1]: FOLDER/missing.secret does not exist (expected: a key file)
+#> 15:82 subscriptions.secrets.secret-files[1]: FOLDER/missing.secret does not exist (expected: a file with the secret)

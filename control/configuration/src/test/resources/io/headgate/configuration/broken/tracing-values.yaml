@@ -19,10 +19,10 @@ hosts:
 #> 4:14 tracing.headers.host: host (expected: a header that the exporter does not set, of letters, digits, '-', '_' and '.')
 #> 4:37 tracing.headers.x-tenant: wrong type (expected: one line of up to 4096 ASCII characters in quotes, or { value-file: FILE })
 #> 4:48 tracing.headers.x-line: invalid value (expected: one line of up to 4096 ASCII characters in quotes, or { value-file: FILE })
-#> 4:84 tracing.headers.api-key.value-file: FOLDER/missing.key does not exist (expected: a key file)
+#> 4:84 tracing.headers.api-key.value-file: FOLDER/missing.key does not exist (expected: a file with the secret)
 #> 5:16 tracing.compression: zstd (expected: one of none, gzip)
 #> 6:25 tracing.resource.replicas: 3 is a number (expected: text in quotes: "3")
-#> 7:11 tracing.sample: 0.1 is a decimal number (expected: a percentage with up to four decimals, 0%..100%)
+#> 7:11 tracing.sample: 0.1 is not a percentage. For this fraction of requests, write 10%.
 #> 8:13 tracing.incoming: trust (expected: one of continue, restart)
 #> 9:21 tracing.trusted-clients[0]: 10.0.0.1/8 (expected: a network address, with all bits after the first 8 set to zero)
 #> 14:14 hosts.a.example.tracing: off is text (expected: true, false, or a mapping such as { sample: 10% })

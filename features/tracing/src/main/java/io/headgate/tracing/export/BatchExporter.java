@@ -13,6 +13,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,11 @@ public final class BatchExporter implements AutoCloseable {
     /** The buffers of delivered batches, for reuse. */
     private final Queue<byte[]> buffers = new ConcurrentLinkedQueue<>();
 
+    private final AtomicLong encodedSpans = new AtomicLong();
+
+    /** Confined to the thread that calls {@link #close}. */
+    private long lostAtClose;
+
     /** Null before {@link #use}. */
     private volatile @Nullable TracingSettings settings;
 
@@ -65,11 +71,16 @@ public final class BatchExporter implements AutoCloseable {
         return queue.spans();
     }
 
-    /** Sends all spans that are not yet delivered by these settings, which must have a collector. */
-    public void use(TracingSettings next) {
-        client.use(Objects.requireNonNull(next.collector()));
+    /**
+     * Sends all spans that are not yet delivered by these settings, which must have a collector.
+     *
+     * @return whether the collector has changed
+     */
+    public boolean use(TracingSettings next) {
+        boolean isNew = client.use(Objects.requireNonNull(next.collector()));
         settings = next;
         encoder.wake();
+        return isNew;
     }
 
     /** Confined to the encoder's thread. */
@@ -119,6 +130,7 @@ public final class BatchExporter implements AutoCloseable {
             queue.drainTo(batch, BATCH_BYTES);
             batch.finish();
             if (batch.spans() > 0) {
+                encodedSpans.addAndGet(batch.spans());
                 requests.execute(() -> deliver(batch));
                 hasStarted = true;
             }
@@ -144,9 +156,16 @@ public final class BatchExporter implements AutoCloseable {
     /** Sends the queued spans, for at most three seconds, and stops. */
     @Override
     public void close() {
+        long droppedBefore = counters.rejected.sum() + counters.undelivered.sum();
         client.hurry();
         encoder.finish(FLUSH_TIMEOUT);
+        lostAtClose = queue.spans() + encodedSpans.get() - counters.exportedSpans() - droppedBefore;
         client.close();
         requests.shutdownNow();
+    }
+
+    /** Returns the number of spans that were waiting when {@link #close} began, and that no collector has accepted. */
+    public long lostAtClose() {
+        return lostAtClose;
     }
 }

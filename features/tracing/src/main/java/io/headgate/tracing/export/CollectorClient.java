@@ -39,13 +39,26 @@ final class CollectorClient {
         this.counters = counters;
     }
 
-    void use(CollectorSettings collector) {
+    /** Returns whether the collector is a new one, which starts without a problem. */
+    boolean use(CollectorSettings collector) {
         CollectorLink previous = link;
-        if (previous == null || !previous.collector().equals(collector)) {
+        if (previous != null && previous.collector().equals(collector)) {
+            return false;
+        }
+        synchronized (this) {
             link = new CollectorLink(collector, proxy);
-            if (previous != null) {
-                previous.close();
-            }
+            counters.problem = null;
+        }
+        if (previous != null) {
+            previous.close();
+        }
+        return true;
+    }
+
+    /** Sets or clears the problem, unless the collector has been replaced since the request started. */
+    private synchronized void report(CollectorLink to, @Nullable String problem) {
+        if (to.equals(link)) {
+            counters.problem = problem == null ? null : to.describe(problem);
         }
     }
 
@@ -71,7 +84,7 @@ final class CollectorClient {
                     return isFirst;
                 }
                 case ExportResult.Rejected(var problem) -> {
-                    counters.problem = to.describe(problem);
+                    report(to, problem);
                     counters.failedRequests.increment();
                     counters.rejected.add(batch.spans());
                     return false;
@@ -89,7 +102,7 @@ final class CollectorClient {
     private void accepted(SpanBatch batch, OtlpResponses.PartialSuccess partial, CollectorLink to) {
         int rejected = Math.clamp(partial.rejectedSpans(), 0, batch.spans());
         String reason = partial.message().isEmpty() ? "" : ": " + partial.message();
-        counters.problem = rejected == 0 ? null : to.describe("it rejects some of them" + reason);
+        report(to, rejected == 0 ? null : "it rejects some of them" + reason);
         counters.rejected.add(rejected);
         counters.exported.add(batch.spans() - rejected);
     }
@@ -102,7 +115,7 @@ final class CollectorClient {
         boolean isTolerated = failures <= TOLERATED_FAILURES;
         boolean isLast = System.nanoTime() - startNanos >= exportTimeout.toNanos() || (isStopping && !isTolerated);
         if (isLast || !isTolerated) {
-            counters.problem = to.describe(failure.problem());
+            report(to, failure.problem());
         }
         counters.failedRequests.increment();
         if (isLast) {

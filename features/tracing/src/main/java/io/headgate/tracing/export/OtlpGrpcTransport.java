@@ -38,6 +38,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.logging.Logger;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** OTLP/gRPC over one connection. Thread-safe. */
@@ -58,6 +59,10 @@ final class OtlpGrpcTransport implements OtlpTransport {
             Status.Code.OUT_OF_RANGE,
             Status.Code.UNAVAILABLE,
             Status.Code.DATA_LOSS);
+
+    /** The failures of a call to a server that has no HTTP/2, or no gRPC over it. */
+    private static final Pattern NOT_GRPC =
+            Pattern.compile("does not speak HTTP/2|ALPN|HTTP status code (200|404|415)");
 
     /** Logs a stack trace for each failed name lookup. The JDK forgets the filter of a logger that is not held. */
     private static final Logger CHANNEL_LOG = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
@@ -150,10 +155,10 @@ final class OtlpGrpcTransport implements OtlpTransport {
         }
         if (status.getCause() != null) {
             // The collector has not responded. gRPC reports some such failures, as of a TLS handshake, as UNKNOWN.
-            return new ExportResult.Retryable(ErrorText.of(status.getCause()));
+            return new ExportResult.Retryable(withAdvice(ErrorText.of(status.getCause())));
         }
-        String problem = "gRPC status " + status.getCode()
-                + (status.getDescription() == null ? "" : ": " + status.getDescription());
+        String problem = withAdvice("gRPC status " + status.getCode()
+                + (status.getDescription() == null ? "" : ": " + status.getDescription()));
         byte[] details = trailers == null ? null : trailers.get(DETAILS);
         Optional<Duration> delay = details == null ? Optional.empty() : OtlpResponses.retryDelay(details);
         boolean isRetryable = RETRYABLE.contains(status.getCode())
@@ -161,6 +166,12 @@ final class OtlpGrpcTransport implements OtlpTransport {
         return isRetryable
                 ? new ExportResult.Retryable(problem, delay.orElse(Duration.ZERO))
                 : new ExportResult.Rejected(problem);
+    }
+
+    private static String withAdvice(String problem) {
+        return NOT_GRPC.matcher(problem).find()
+                ? problem + ". If this is an OTLP/HTTP port, set tracing.protocol to http/protobuf."
+                : problem;
     }
 
     @Override

@@ -15,16 +15,25 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** OTLP/HTTP with binary protobuf, over HTTP/1.1. Thread-safe. */
 final class OtlpHttpTransport implements OtlpTransport {
     private static final String PROTOBUF = "application/x-protobuf";
     private static final Set<Integer> RETRYABLE = Set.of(429, 502, 503, 504);
+
+    /** The failures of an HTTP/1.1 request to a gRPC server, which sends a frame or nothing, and closes. */
+    private static final Pattern NOT_HTTP =
+            Pattern.compile("connection was closed|response is not HTTP|Connection reset|Broken pipe");
+
+    private static final String USE_GRPC = ". If this is a gRPC port, set tracing.protocol to grpc.";
 
     private final CollectorSettings collector;
     private final BlockingHttpClient client;
@@ -56,7 +65,7 @@ final class OtlpHttpTransport implements OtlpTransport {
             String problem = ErrorText.of(e);
             return e.kind() == HttpCallException.Kind.TOO_LARGE
                     ? new ExportResult.Rejected(problem)
-                    : new ExportResult.Retryable(problem);
+                    : new ExportResult.Retryable(NOT_HTTP.matcher(problem).find() ? problem + USE_GRPC : problem);
         } catch (IOException e) {
             return new ExportResult.Retryable(ErrorText.of(e));
         }
@@ -77,7 +86,11 @@ final class OtlpHttpTransport implements OtlpTransport {
         byte[] body = response.contentType().startsWith(PROTOBUF) ? response.body() : new byte[0];
         int status = response.status();
         if (status / 100 == 2) {
-            return new ExportResult.Accepted(OtlpResponses.partialSuccess(body));
+            return isWebPage(response)
+                    ? new ExportResult.Rejected(
+                            "it responded with a web page, so it is not an OTLP collector. Check the port"
+                                    + " and the path of the endpoint, which usually ends in :4318/v1/traces.")
+                    : new ExportResult.Accepted(OtlpResponses.partialSuccess(body));
         }
         String message = OtlpResponses.message(body);
         String problem = "it responded with status " + status + (message.isEmpty() ? advice(status) : ": " + message);
@@ -88,10 +101,21 @@ final class OtlpHttpTransport implements OtlpTransport {
         return new ExportResult.Retryable(problem, Duration.ofNanos(delayNanos));
     }
 
+    /** Some collectors respond with JSON, and some frameworks label any text as HTML. */
+    private static boolean isWebPage(BlockingHttpClient.BinaryResponse response) {
+        String type = response.contentType().toLowerCase(Locale.ROOT);
+        if (!type.startsWith("text/html") && !type.startsWith("application/xhtml+xml")) {
+            return false;
+        }
+        String text = new String(response.body(), StandardCharsets.UTF_8).strip();
+        return !text.isEmpty() && !text.startsWith("{");
+    }
+
     private static String advice(int status) {
         return switch (status) {
             case 401, 403 -> ". Check the credentials in the headers.";
             case 404, 405 -> ". Check the path of the endpoint, which usually ends in /v1/traces.";
+            case 415 -> USE_GRPC;
             case 413 -> ". Lower OTEL_BSP_MAX_EXPORT_BATCH_SIZE, or raise the collector's limit.";
             default -> "";
         };

@@ -38,7 +38,14 @@ final class TracingService {
     private volatile boolean isOverflowing;
     private long overflowedSpans;
     private long overflowedNanos;
+
+    /** Whether the current collector's problem is logged. */
     private boolean isProblemLogged;
+
+    /** Whether the latest event reports a problem, of whichever collector. */
+    private boolean isRecoveryDue;
+
+    private long exportedByEarlierCollectors;
     private long loggedNanos = System.nanoTime() - QUIET_NANOS;
 
     TracingService(NodeContext context, Map<String, String> environment) {
@@ -74,7 +81,7 @@ final class TracingService {
                         config.trustedClients());
         TracePlan previous = context.proxy().tracePlan();
         return new NodeComponent.Change() {
-            /** Precedes the swap, so that the first requests of a new process are traced too. */
+            // Precedes the swap, so that the first requests of a new process are traced too.
             @Override
             public void beforeSwap() {
                 context.proxy().traceBy(plan);
@@ -112,9 +119,19 @@ final class TracingService {
                 context.events().publish(NodeEvent.Kind.PROBLEM, "tracing: " + warning);
             }
         }
-        if (next.collector() != null) {
-            exporter(next).use(next);
+        if (next.collector() != null && exporter(next).use(next)) {
+            forgetProblems(exporter(next).counters());
         }
+    }
+
+    /** Lets a new collector start without the problem of the previous one, and has its first failure logged at once. */
+    private void forgetProblems(ExportCounters counters) {
+        isProblemLogged = false;
+        loggedNanos = System.nanoTime() - QUIET_NANOS;
+        isOverflowing = false;
+        overflowedSpans = counters.overflowedSpans();
+        overflowedNanos = loggedNanos;
+        exportedByEarlierCollectors = counters.exportedSpans();
     }
 
     /** Logs when the export starts and stops failing. */
@@ -133,9 +150,13 @@ final class TracingService {
         String problem = problem(running.counters());
         if (problem != null && !isProblemLogged && nowNanos - loggedNanos >= QUIET_NANOS) {
             isProblemLogged = true;
+            isRecoveryDue = true;
             loggedNanos = nowNanos;
             publish(problem, "failing");
-        } else if (problem == null && isProblemLogged) {
+        } else if (problem == null
+                && isRecoveryDue
+                && running.counters().exportedSpans() > exportedByEarlierCollectors) {
+            isRecoveryDue = false;
             isProblemLogged = false;
             publish("spans are exported again", "recovered");
         }
@@ -176,6 +197,14 @@ final class TracingService {
         BatchExporter running = exporter;
         if (running != null) {
             running.close();
+            long lost = running.lostAtClose();
+            if (lost > 0) {
+                String problem = running.counters().problem();
+                publish(
+                        lost + (lost == 1 ? " span was" : " spans were") + " lost at shutdown: "
+                                + (problem == null ? "the collector did not respond in time" : problem),
+                        "failing");
+            }
         }
     }
 }

@@ -182,6 +182,21 @@ final class BatchExporterTest {
     }
 
     @Test
+    void aWebPageIsNoSuccessButJsonIs() throws Exception {
+        replies.add(Reply.of(200, "<html>".getBytes(ISO_8859_1)).header("Content-Type", "text/html; charset=utf-8"));
+        replies.add(Reply.json(200, "{}"));
+        replies.add(Reply.of(200).header("Content-Type", "text/html"));
+        try (var exporter = exporter(100, 2, NEVER)) {
+            exporter.use(to(collector));
+            record(exporter, 2, "a");
+            awaitDropped(exporter, "rejected", 2);
+            assertThat(exporter.counters().problem()).contains("not an OTLP collector");
+            record(exporter, 4, "b");
+            awaitExported(exporter, 4);
+        }
+    }
+
+    @Test
     void aBatchIsGivenUpAfterTheExportTimeout() throws Exception {
         try (var exporter = exporter(100, 2, Duration.ZERO)) {
             exporter.use(to("http://127.0.0.1:" + FreePorts.next(), /* isShared= */ false));

@@ -32,6 +32,9 @@ public final class TracingReader {
             Pattern.compile("(100(\\.0{1,4})?|[0-9]{1,2}(\\.[0-9]{1,4})?)%"),
             9,
             "a percentage with up to four decimals, 0%..100%");
+    /** A probability, as OpenTelemetry's samplers take it. */
+    private static final Pattern FRACTION = Pattern.compile("0|0?\\.[0-9]{1,6}|1(\\.0{1,6})?");
+
     private static final TextRule NAME =
             new TextRule(Pattern.compile("\\P{Cc}+"), 256, "one line of up to 256 characters");
     private static final TextRule VALUE =
@@ -90,6 +93,16 @@ public final class TracingReader {
     }
 
     private static @Nullable Double sample(YamlValue value) {
+        if (value.node() instanceof Scalar scalar
+                && FRACTION.matcher(scalar.text()).matches()) {
+            String percentage = new BigDecimal(scalar.text())
+                    .movePointRight(2)
+                    .stripTrailingZeros()
+                    .toPlainString();
+            return value.error(
+                    Kind.VALUE,
+                    scalar.text() + " is not a percentage. For this fraction of requests, write " + percentage + "%.");
+        }
         if (!value.isText()) {
             return value.wrongType(PERCENTAGE.expected());
         }
