@@ -257,6 +257,7 @@ class SecurityPageTest {
             entry(
                     "The console lists and bans",
                     "ConsoleProtectionTest keysWithOnePrefixHaveARowEachAndAreBannedFromThePageOfTheirPlan"),
+            entry("An error about a token file", "AdminTokenTest aSecondLineIsRejectedWithoutQuotingTheToken"),
             entry("An applied config", "UnusualTextTest whatWasAppliedIsGotAndAppliedAgainTheSame"),
             entry("User-supplied text", "DisplayTextTest textIsOneLineThatMovesNothingAndStaysAsItIs"),
             entry("Client input never", "MetricsTest aScrapeGivesEveryListedMetricAndNoOther"));

@@ -24,7 +24,8 @@ public final class RateLimitRow {
 
     private static final Relation<TopRejectedKeys.Top> TOP_KEY = TopRejectedKeys.Top.relation(
             "topKey",
-            "Keyed hash of the key, which headgate limit ban accepts in its place; null until the node has read the store.");
+            "Keyed hash of the key, which headgate limit ban accepts in its place;"
+                    + " null until the node has read the store.");
 
     public static final Relation<RateLimitRow> RELATION = Relation.<RateLimitRow>of("limit")
             .titled("LIMITS")

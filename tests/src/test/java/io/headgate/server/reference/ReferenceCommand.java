@@ -45,7 +45,8 @@ import picocli.CommandLine.Option;
             "  failover, failback  planned moves to west and to east",
             "  disaster:HOW        lose the writer's site by cut, split or power; drill disaster; it returns; rejoin",
             "",
-            "Incidents: slow-endpoint, wrong-jwks, customer-at-limit, expired-intermediate, bad-change, subscriber-down",
+            "Incidents: slow-endpoint, wrong-jwks, customer-at-limit, expired-intermediate,"
+                    + " bad-change, subscriber-down",
             "",
             "Exit codes: 0 passed, 1 failed, 2 bad usage or a missing requirement."
         })
@@ -86,8 +87,8 @@ public final class ReferenceCommand implements Callable<Integer> {
             paramLabel = "INCIDENT",
             arity = "0..*",
             split = ",",
-            description =
-                    "Instead of faults, plant these incidents (default: all), and check that the console leads to each cause.")
+            description = "Instead of faults, plant these incidents (default: all),"
+                    + " and check that the console leads to each cause.")
     private @Nullable List<String> incidents;
 
     @Option(
@@ -95,8 +96,8 @@ public final class ReferenceCommand implements Callable<Integer> {
             paramLabel = "INCIDENT",
             arity = "0..*",
             split = ",",
-            description =
-                    "Plant these incidents (default: two or three by --seed) without naming them, print the console's address and token, and keep running until Ctrl-C.")
+            description = "Plant these incidents (default: two or three by --seed)"
+                    + " without naming them, print the console's address and token, and keep running until Ctrl-C.")
     private @Nullable List<String> onCall;
 
     @Option(names = "--without-agents", description = "Run PostgreSQL without fencing agents.")

@@ -194,7 +194,8 @@ public final class TailCommand implements Callable<Integer> {
         return switch (reply.status()) {
             case 401, 403 ->
                 reply.told(AdminServer.Refusal.class, AdminServer.Refusal::error)
-                        + ". Create a token with headgate token NAME --role admin, add it to admin.tokens, and pass --token-file or set $HEADGATE_TOKEN.";
+                        + ". Create a token with headgate token NAME --role admin, add it to admin.tokens,"
+                        + " and pass --token-file or set $HEADGATE_TOKEN.";
             case 404 ->
                 client.address() + " has no request tail. Check that this is a node's admin address (admin.bind)."
                         + " If it is, upgrade the node, or pass the --admin address of another one.";

@@ -87,7 +87,8 @@ final class TailPage {
     private static PageView forbidden(PageRequest request) {
         String advice = request.hasTokens()
                 ? "Sign in with a token that has this role."
-                : "This node has no tokens. Create one with headgate token NAME --role admin, add it to admin.tokens, and sign in with it.";
+                : "This node has no tokens. Create one with headgate token NAME --role admin,"
+                        + " add it to admin.tokens, and sign in with it.";
         return new PageView("Traffic")
                 .buttons(List.of(
                         Button.of("Show recent errors", Href.of("errors", request.parameters(ErrorsPage.FILTERS)))))

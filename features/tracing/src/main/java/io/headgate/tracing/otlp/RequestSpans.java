@@ -52,6 +52,7 @@ import org.jspecify.annotations.Nullable;
 final class RequestSpans {
     private static final String CLIENT_GONE = "client-gone";
 
+    @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     private record RouteFields(String method, String listener, String protocol, boolean isSecure, byte[] encoded) {
         boolean fits(RequestTrace request) {
             return method.equals(request.method())
@@ -61,6 +62,7 @@ final class RequestSpans {
         }
     }
 
+    @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     private record EndpointFields(String method, String origin, byte[] encoded) {}
 
     private final ProtobufOutput out;

@@ -30,7 +30,8 @@ public final class CredentialMask {
     /** A path parameter with such a name, the long segment of a one-time link, or a JWT. Group 1 or 2 is kept. */
     private static final Pattern SECRET_IN_PATH =
             Pattern.compile("(;\\w{0,32}?(?:" + SECRET_NAME + ")\\w{0,32}=)[^/;&]*"
-                    + "|(/[\\w-]{0,32}?(?i:activat|confirm|invit|reset|token|verif)[\\w-]{0,32}/)(?=[a-zA-Z-]*\\d)[\\w.~-]{16,}"
+                    + "|(/[\\w-]{0,32}?(?i:activat|confirm|invit|reset|token|verif)[\\w-]{0,32}/)"
+                    + "(?=[a-zA-Z-]*\\d)[\\w.~-]{16,}"
                     + "|eyJ[\\w.-]{12,}");
 
     private CredentialMask() {}

@@ -26,8 +26,8 @@ final class TracingDirective {
         }
         directive
                 .entry()
-                .differs(
-                        "Give Headgate Caddy's OTEL_* variables. Before 2.11 Caddy exported only with gRPC, which needs tracing.protocol: grpc.");
+                .differs("Give Headgate Caddy's OTEL_* variables. Before 2.11 Caddy exported only"
+                        + " with gRPC, which needs tracing.protocol: grpc.");
         directive.entry().differs(OutputTracing.OWN_SPANS);
         OutputMap route = output.route(TraceSampling.ALL.followingParent(), /* continues= */ true, directive.entry());
         state.tracing().put(OutputTracing.KEY, route);

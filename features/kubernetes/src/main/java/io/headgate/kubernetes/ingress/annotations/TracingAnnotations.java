@@ -50,6 +50,7 @@ record TracingAnnotations(
     }
 
     /** Returns the settings of an Ingress's routes, or null for the operator's, and reports what has no effect. */
+    @SuppressWarnings("NullAway") // it does not see @Nullable on a nested type that it reads from a class file
     static @Nullable RouteTracingConfig read(AnnotationReader reader, @Nullable OperatorTracing operator) {
         var own = new TracingAnnotations(
                 reader.read(ENABLE_OPENTELEMETRY, AnnotationValue::flag),
