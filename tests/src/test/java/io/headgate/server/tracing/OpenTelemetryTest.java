@@ -40,6 +40,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -277,6 +278,19 @@ final class OpenTelemetryTest {
             assertThat(spans).extracting(Span::hasStatus).containsExactly(isOfServer, true);
             assertThat(spans).allMatch(span -> name.equals(attributes(span).get("rpc.response.status_code")));
         }
+    }
+
+    @Test
+    void templatesHaveTheIdsOfTheServerSpan() throws Exception {
+        node.apply(tracing(HTTP, "") + LISTENERS + """
+                hosts: { "*": { routes: [{ respond: { body: { template: "${trace-id}${span-id}" } } }] } }
+                """, null);
+
+        String body = node.request("web", "/").body();
+
+        Span span = collector.await("headgate", 1).getFirst();
+        assertThat(HexFormat.of().parseHex(body))
+                .isEqualTo(span.getTraceId().concat(span.getSpanId()).toByteArray());
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.headgate.auth.spi.Authenticator;
 import io.headgate.configuration.auth.JwtConfig;
 import io.headgate.configuration.auth.JwtConfig.KeySource;
 import io.headgate.configuration.auth.JwtConfig.TokenSource;
+import io.headgate.configuration.tls.HttpUrls;
 import io.headgate.http.RequestHead;
 import io.headgate.proxy.filter.AuthenticatedUser;
 import io.headgate.proxy.filter.FilterContext;
@@ -181,7 +182,8 @@ public final class JwtAuthenticator implements Authenticator {
                 ? Objects.requireNonNullElse(jwks, config.issuer())
                 : config.keys();
         String problem = problem();
-        return "the token is not signed by a key of " + source + (problem == null ? "" : "; " + problem);
+        return "the token is not signed by a key of " + HttpUrls.withoutSecrets(source.toString())
+                + (problem == null ? "" : "; " + problem);
     }
 
     private AuthDecision deny(String error, String description) {

@@ -16,6 +16,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
@@ -303,11 +304,14 @@ class DnsTcpTest {
                 var idle = dns.tcp();
                 var busy = dns.tcp()) {
             byte[] query = TcpClient.framed(RunningDnsServer.query(3, "www.example.test", Type.A));
-            busy.out.write(query, 0, 5);
+            // The server reads one write at once, so the response to its first query shows that the second has begun.
+            byte[] oneAndABit = Arrays.copyOf(query, query.length + 5);
+            System.arraycopy(query, 0, oneAndABit, query.length, 5);
+            busy.out.write(oneAndABit);
+            assertThat(busy.receive()).isNotNull();
             idle.send(RunningDnsServer.query(4, "www.example.test", Type.A));
             assertThat(idle.receive()).isNotNull();
-            // Connections are accepted and read in turn: behind an answer to a later one the first octets are read.
-            RunningDnsServer.awaitUntil("both open", () -> dns.stats().open() == 2);
+
             var drained = new java.util.concurrent.FutureTask<>(() -> dns.server.drain(RunningDnsServer.PATIENCE));
             Thread.ofVirtual().start(drained);
             assertThat(idle.receive()).isNull();

@@ -729,15 +729,6 @@ public final class Exchange {
         }
     }
 
-    private void countRejection(RouteStats counted, String reason) {
-        if (status == 429) {
-            counted.throttledOne();
-        }
-        if (!LocalResponse.isConfigured(reason)) {
-            counted.rejectedWith(status);
-        }
-    }
-
     /** Frees the exchange's resources, and counts and logs it. The downstream may then start another. */
     private void finish(@Nullable String reason, long nowNanos) {
         forwarder.end();
@@ -746,8 +737,11 @@ public final class Exchange {
             counted.finished(status, nowNanos - startNanos);
             if (status / 100 == 5 && worker.isBeforeSwap(startNanos)) {
                 counted.failedEarlier();
-            } else if (status / 100 == 4 && reason != null) {
-                countRejection(counted, reason);
+            } else if (status == 429 && reason != null) {
+                counted.throttledOne();
+            }
+            if (status / 100 == 4 && record.hasRejection()) {
+                counted.rejectedWith(status);
             }
         }
         countForCanary(nowNanos);

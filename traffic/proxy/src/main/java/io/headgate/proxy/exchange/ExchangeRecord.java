@@ -132,6 +132,11 @@ final class ExchangeRecord {
         }
     }
 
+    /** Returns whether Headgate has rejected the request with a 4xx status, even if an error page has followed. */
+    boolean hasRejection() {
+        return rejection != null && rejection.status() / 100 == 4;
+    }
+
     /** Notes that the exchange is aborted or cancelled. */
     void aborted(String reason, long nowNanos) {
         if (recorder != null) {

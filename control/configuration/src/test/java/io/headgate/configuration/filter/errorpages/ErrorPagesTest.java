@@ -4,6 +4,7 @@ import static io.headgate.configuration.filter.RouteTestbed.summary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.filter.RouteTestbed;
+import io.headgate.proxy.accesslog.CompletedExchange;
 import io.headgate.testkit.FreePorts;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -13,6 +14,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +59,23 @@ final class ErrorPagesTest {
                 bed.get("/intercepted", "x-status", "401", "x-set", "www-authenticate=Basic", "x-set", "x-debug=1");
         assertThat(summary(intercepted)).isEqualTo("401 <p>désolé</p>");
         assertThat(intercepted.headers().map()).containsKey("www-authenticate").doesNotContainKey("x-debug");
+    }
+
+    @Test
+    void aPageFromAnotherRouteDoesNotHideARejectionFromOperators() throws Exception {
+        var observed = new LinkedBlockingQueue<CompletedExchange>();
+        bed.proxy().observeExchanges(observed::add);
+        bed.serve("""
+                error-pages: [{ status: 403, internal-redirect: /sorry }]
+                routes:
+                  - { name: page, match: { path: /sorry }, respond: { body: sorry } }
+                  - { pool: app, access: { deny: [all] } }
+                """);
+
+        assertThat(summary(bed.get("/"))).isEqualTo("403 sorry");
+
+        assertThat(observed.take().reason()).isEqualTo("access-denied");
+        assertThat(bed.proxy().stats().route("localhost", "page").rejected()).isEqualTo(1);
     }
 
     @Test
