@@ -120,7 +120,8 @@ public final class AdminClient {
             return type.isRecord()
                     && Attempt.<Map<?, ?>>at(() -> Json.read(body, Map.class))
                             instanceof Attempt.Made<Map<?, ?>>(var fields)
-                    && Stream.of(type.getRecordComponents()).noneMatch(field -> fields.containsKey(field.getName()));
+                    && Stream.of(type.getRecordComponents())
+                            .noneMatch(field -> fields != null && fields.containsKey(field.getName()));
         }
     }
 
