@@ -251,7 +251,7 @@ final class StoreMembersTest {
             log.await(
                     "PeerNetwork",
                     "connection rejected: this member does not listen to a peer at 127.0.0.1",
-                    "not an SSL/TLS record");
+                    "the peer does not speak TLS");
             log.await("PeerNetwork", "cannot reach member 1 at", "the peer closed the connection");
             demandOutside(fourth);
         }
