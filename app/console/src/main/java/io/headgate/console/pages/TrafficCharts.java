@@ -16,6 +16,7 @@ import io.headgate.console.view.PageBlock;
 import io.headgate.console.view.TimeCharts;
 import io.headgate.console.view.TimeCharts.Line;
 import io.headgate.report.Chart;
+import io.headgate.systables.TrafficCount;
 import io.headgate.systables.TrafficKey;
 import java.util.List;
 import java.util.Objects;
@@ -52,26 +53,21 @@ final class TrafficCharts {
 
     private static PageBlock ofResponses(TimeCharts<Point> charts) {
         return charts.add("Request rate", "requests/s", List.of(line("Requests", Chart.SKY_BLUE, TrafficRates::rate)))
-                .add(
-                        "Errors",
-                        "% of responses",
-                        List.of(
-                                line("4xx", Chart.SKY_BLUE, rates -> rates.percent(CLIENT_ERRORS)),
-                                line("Rejected", VIOLET, rates -> rates.percent(REJECTED)),
-                                line("5xx", Chart.VERMILION, rates -> rates.percent(SERVER_ERRORS))))
+                .add("Errors", "% of responses", errors("Rejected", REJECTED))
                 .addLatency("Latency", latency());
     }
 
     private static PageBlock ofAttempts(TimeCharts<Point> charts) {
         return charts.add("Attempt rate", "attempts/s", List.of(line("Attempts", Chart.SKY_BLUE, TrafficRates::rate)))
-                .add(
-                        "Errors",
-                        "% of attempts",
-                        List.of(
-                                line("4xx", Chart.SKY_BLUE, rates -> rates.percent(CLIENT_ERRORS)),
-                                line("No response", VIOLET, rates -> rates.percent(UNANSWERED)),
-                                line("5xx", Chart.VERMILION, rates -> rates.percent(SERVER_ERRORS))))
+                .add("Errors", "% of attempts", errors("No response", UNANSWERED))
                 .addLatency("Time to first byte", latency());
+    }
+
+    private static List<Line<Point>> errors(String label, TrafficCount own) {
+        return List.of(
+                line("4xx", Chart.SKY_BLUE, rates -> rates.percent(CLIENT_ERRORS)),
+                line(label, VIOLET, rates -> rates.percent(own)),
+                line("5xx", Chart.VERMILION, rates -> rates.percent(SERVER_ERRORS)));
     }
 
     private static PageBlock ofLimit(TimeCharts<Point> charts) {

@@ -19,7 +19,7 @@ final class RequestTimeline {
     /** Enough for a dozen attempts. The phases also count the steps that are left out. */
     private static final int MAX_STEPS = 40;
 
-    /** A shorter time between two steps is the proxy's own work, and gets no step. */
+    /** A shorter time after the last step is the proxy's own work, and gets no step. */
     private static final long MIN_GAP_NANOS = 1_000_000;
 
     private static final String SUBREQUEST = "subrequest";
@@ -50,12 +50,9 @@ final class RequestTimeline {
                 case ATTEMPT -> addAttempt(step, trace.steps());
             }
         }
-        if (trace.headNanos() != TraceStep.NEVER) {
-            addGap(
-                    "response",
-                    Math.max(reachedNanos, trace.headNanos()),
-                    trace.durationNanos(),
-                    "sending to the client");
+        long sendingNanos = Math.max(reachedNanos, trace.headNanos());
+        if (trace.headNanos() != TraceStep.NEVER && trace.durationNanos() - sendingNanos >= MIN_GAP_NANOS) {
+            add("response", sendingNanos, trace.durationNanos(), "sending to the client", /* failed= */ false);
         }
     }
 
@@ -70,10 +67,8 @@ final class RequestTimeline {
     }
 
     private void addAttempt(TraceStep attempt, List<TraceStep> all) {
-        String name = "attempt " + (attempts + 1) + ": " + endpoint(attempt);
-        if (attempts++ > 0) {
-            addGap("retry", reachedNanos, attempt.startNanos(), "backoff");
-        }
+        attempts++;
+        String name = "attempt " + attempts + ": " + endpoint(attempt);
         long fromNanos = attempt.startNanos();
         for (TraceStep queued : all) {
             if (queued.kind() == TraceStep.Kind.QUEUE && queued.parentSpanId() == attempt.spanId()) {
@@ -101,12 +96,6 @@ final class RequestTimeline {
 
     private static String returned(TraceStep step) {
         return step.status() == 0 ? "" : " returned " + step.status();
-    }
-
-    private void addGap(String phase, long fromNanos, long toNanos, String description) {
-        if (toNanos - fromNanos >= MIN_GAP_NANOS) {
-            add(phase, fromNanos, toNanos, description, /* failed= */ false);
-        }
     }
 
     private void add(String phase, TraceStep step, String description) {
