@@ -118,7 +118,8 @@ final class ScaleBacktestCommand implements Callable<Integer> {
                         Locale.ROOT, "%s: replayed %.1f million service-minutes", trace, backtest.minutes() / 1e6));
                 backtest.read(trace, options.reader());
             }
-            BacktestReport found = backtest.report();
+            boolean showsPlots = report != null || output == OutputOption.Format.JSON;
+            BacktestReport found = showsPlots ? backtest.report() : backtest.reportWithoutPlots();
             if (report != null) {
                 DurableFiles.replaceTarget(report, BacktestPage.html(found, price));
             }

@@ -22,6 +22,9 @@ final class AutopilotPolicy implements SimulatedPolicy {
     /** Of the last hour, for each percentile. */
     private final double[][] lately = new double[PARTS.length][LOOKS];
 
+    /** For each percentile, its maximum over the last hour at each evaluation of the current chunk. */
+    private double[][] greatest = {};
+
     @Override
     public List<String> settings() {
         var settings = new ArrayList<String>();
@@ -34,23 +37,20 @@ final class AutopilotPolicy implements SimulatedPolicy {
     }
 
     @Override
-    public void play(DemandChunk chunk, PolicyRun[] runs) {
-        double[][] greatest = new double[PARTS.length][chunk.looks(EVERY)];
+    public void observe(DemandChunk chunk) {
+        greatest = new double[PARTS.length][chunk.looks(EVERY)];
         long nextLook = chunk.firstLook(EVERY);
         int look = 0;
         for (int i = 0; i < chunk.demand().length; i++) {
             histogram.add(chunk, i);
             if (chunk.first() + i == nextLook) {
-                look(nextLook, greatest, look++);
+                look(nextLook, look++);
                 nextLook += EVERY;
             }
         }
-        for (int setting = 0; setting < runs.length; setting++) {
-            play(1 + MARGINS[setting / PARTS.length], greatest[setting % PARTS.length], chunk, runs[setting]);
-        }
     }
 
-    private void look(long minute, double[][] greatest, int look) {
+    private void look(long minute, int look) {
         histogram.percentiles(PARTS, percentiles);
         int now = (int) Math.floorMod(minute / EVERY, (long) LOOKS);
         for (int part = 0; part < PARTS.length; part++) {
@@ -63,11 +63,14 @@ final class AutopilotPolicy implements SimulatedPolicy {
         }
     }
 
-    private static void play(double margin, double[] percentiles, DemandChunk chunk, PolicyRun run) {
+    @Override
+    public void play(int setting, DemandChunk chunk, PolicyRun run) {
+        double margin = 1 + MARGINS[setting / PARTS.length];
+        double[] peaks = greatest[setting % PARTS.length];
         double before = 0;
-        for (int look = 0; look < percentiles.length; look++) {
-            if (percentiles[look] != before) {
-                before = percentiles[look];
+        for (int look = 0; look < peaks.length; look++) {
+            if (peaks[look] != before) {
+                before = peaks[look];
                 run.order(PolicyComparison.whole(before * margin), chunk.firstLook(EVERY) + (long) look * EVERY, chunk);
             }
         }

@@ -93,6 +93,15 @@ public final class Backtest {
      * @throws IllegalArgumentException if no trace is long enough to be scored
      */
     public BacktestReport report() {
+        return report(recordings);
+    }
+
+    /** As {@link #report()}, without the plots, each of which needs another replay. */
+    public BacktestReport reportWithoutPlots() {
+        return report(List.of());
+    }
+
+    private BacktestReport report(List<PlotRecorder> plotted) {
         if (standings.isEmpty()) {
             throw new IllegalArgumentException("nothing to score: "
                     + (services.isEmpty()
@@ -122,7 +131,7 @@ public final class Backtest {
                 List.copyOf(services),
                 best.values().stream().filter(Outcome::withinBudget).toList(),
                 all,
-                recordings.stream()
+                plotted.stream()
                         .map(recording -> recording.plot(options, bestSettings))
                         .toList(),
                 configuration(best, bestSettings));

@@ -25,6 +25,9 @@ final class HpaPolicy implements SimulatedPolicy {
     /** The last demand that was known. */
     private double latest = Double.NaN;
 
+    /** The demand of the current chunk, in which a gap has the last known value. */
+    private double[] demand = {};
+
     @Override
     public List<String> settings() {
         return Arrays.stream(percents)
@@ -33,23 +36,18 @@ final class HpaPolicy implements SimulatedPolicy {
     }
 
     @Override
-    public void play(DemandChunk chunk, PolicyRun[] runs) {
-        double[] demand = chunk.demand().clone();
+    public void observe(DemandChunk chunk) {
+        demand = chunk.demand().clone();
         for (int i = 0; i < demand.length; i++) {
             latest = demand[i] >= 0 ? demand[i] : latest;
             demand[i] = latest;
         }
-        for (int setting = 0; setting < runs.length; setting++) {
-            play(100.0 / percents[setting], demand, wanted[setting], chunk, runs[setting]);
-        }
     }
 
-    /**
-     * Asked some billion times for a thousand services, and mostly there is nothing to do.
-     *
-     * @param perDemand replicas for a step of load
-     */
-    private static void play(double perDemand, double[] demand, double[] lately, DemandChunk chunk, PolicyRun run) {
+    @Override
+    public void play(int setting, DemandChunk chunk, PolicyRun run) {
+        double perDemand = 100.0 / percents[setting];
+        double[] lately = wanted[setting];
         double size = run.size();
         double most = size * (1 + TOLERANCE);
         double least = least(size);

@@ -47,7 +47,7 @@ final class PlotRecorder implements MinuteSink {
     /** Replays the load, and records the sizes that one setting of each policy chooses. */
     Plot plot(BacktestOptions options, Map<PolicyKind, Integer> settings) {
         int every = Math.ceilDiv(count, MAX_INTERVALS);
-        var comparison = new PolicyComparison(options);
+        var comparison = new PolicyComparison(options, settings);
         List<PolicyKind> policies = List.copyOf(settings.keySet());
         List<Line> lines = policies.stream()
                 .map(policy -> new Line(policy.toString(), new ArrayList<>(), new ArrayList<>()))

@@ -23,6 +23,10 @@ final class PolicyComparison implements MinuteSink {
     private static final double STEPS = 20;
 
     private final BacktestOptions options;
+
+    /** The only setting to run, for the policies that do not run all. */
+    private final Map<PolicyKind, Integer> chosen;
+
     private final int warmUp;
     private final RecommenderReplay recommenders;
 
@@ -54,16 +58,26 @@ final class PolicyComparison implements MinuteSink {
         /** Null if the {@link RecommenderReplay} drives the runs. */
         private final @Nullable SimulatedPolicy baseline;
 
+        /** The setting of {@code runs[0]}. */
+        private final int firstSetting;
+
         private final PolicyRun[] runs;
 
-        PolicyRuns(@Nullable SimulatedPolicy baseline, PolicyRun[] runs) {
+        PolicyRuns(@Nullable SimulatedPolicy baseline, int firstSetting, PolicyRun[] runs) {
             this.baseline = baseline;
+            this.firstSetting = firstSetting;
             this.runs = runs;
         }
     }
 
     PolicyComparison(BacktestOptions options) {
+        this(options, Map.of());
+    }
+
+    /** Creates a comparison that runs only the chosen setting of each policy that has one. */
+    PolicyComparison(BacktestOptions options, Map<PolicyKind, Integer> chosen) {
         this.options = options;
+        this.chosen = chosen;
         warmUp = Minutes.in(options.warmUp());
         early = new double[warmUp];
         recommenders = new RecommenderReplay(options);
@@ -105,30 +119,31 @@ final class PolicyComparison implements MinuteSink {
 
     private PolicyRuns start(PolicyKind policy) {
         return switch (policy) {
-            case FORECAST, TWO_WINDOWS, ONE_WINDOW, LONG_WINDOW -> startRecommenders(SettingsGrid.of(policy, options));
-            case HPA -> startBaseline(new HpaPolicy());
-            case VPA -> startBaseline(new VpaPolicy());
-            case AUTOPILOT -> startBaseline(new AutopilotPolicy());
-            case STATIC -> startBaseline(new StaticSizePolicy(first + warmUp));
+            case FORECAST, TWO_WINDOWS, ONE_WINDOW, LONG_WINDOW -> startRecommenders(policy);
+            case HPA -> startBaseline(policy, new HpaPolicy());
+            case VPA -> startBaseline(policy, new VpaPolicy());
+            case AUTOPILOT -> startBaseline(policy, new AutopilotPolicy());
+            case STATIC -> startBaseline(policy, new StaticSizePolicy(first + warmUp));
         };
     }
 
-    private PolicyRuns startRecommenders(List<RecommenderSettings> grid) {
-        PolicyRun[] runs = newRuns(grid.size());
-        for (int i = 0; i < runs.length; i++) {
-            recommenders.add(grid.get(i), runs[i]);
+    private PolicyRuns startRecommenders(PolicyKind policy) {
+        List<RecommenderSettings> grid = SettingsGrid.of(policy, options);
+        PolicyRuns player = newRuns(policy, /* baseline= */ null, grid.size());
+        for (int i = 0; i < player.runs.length; i++) {
+            recommenders.add(grid.get(player.firstSetting + i), player.runs[i]);
         }
-        return new PolicyRuns(/* baseline= */ null, runs);
+        return player;
     }
 
-    private PolicyRuns startBaseline(SimulatedPolicy baseline) {
-        return new PolicyRuns(baseline, newRuns(baseline.settings().size()));
+    private PolicyRuns startBaseline(PolicyKind policy, SimulatedPolicy baseline) {
+        return newRuns(policy, baseline, baseline.settings().size());
     }
 
-    private PolicyRun[] newRuns(int count) {
-        var runs = new PolicyRun[count];
+    private PolicyRuns newRuns(PolicyKind policy, @Nullable SimulatedPolicy baseline, int settings) {
+        var runs = new PolicyRun[chosen.containsKey(policy) ? 1 : settings];
         Arrays.setAll(runs, _ -> new PolicyRun(Minutes.in(options.startUp()), first + warmUp));
-        return runs;
+        return new PolicyRuns(baseline, chosen.getOrDefault(policy, 0), runs);
     }
 
     /** Those from {@code from} to before {@code to}, of which {@code amounts[0]} is of the minute {@code at}. */
@@ -144,7 +159,10 @@ final class PolicyComparison implements MinuteSink {
         recommenders.play(chunk);
         for (PolicyRuns player : players.values()) {
             if (player.baseline != null) {
-                player.baseline.play(chunk, player.runs);
+                player.baseline.observe(chunk);
+                for (int i = 0; i < player.runs.length; i++) {
+                    player.baseline.play(player.firstSetting + i, chunk, player.runs[i]);
+                }
             }
             for (PolicyRun run : player.runs) {
                 run.count(chunk, chunk.end());
@@ -213,7 +231,7 @@ final class PolicyComparison implements MinuteSink {
 
     /** Returns the size that a setting has requested, in steps; 0 during the warm-up. */
     double size(PolicyKind way, int setting) {
-        return early == null ? player(way).runs[setting].size() : 0;
+        return early == null ? player(way).runs[setting - player(way).firstSetting].size() : 0;
     }
 
     /** Returns the load that one step can serve; 0 during the warm-up. */

@@ -11,10 +11,13 @@ interface SimulatedPolicy {
     /** One for each setting, for people. */
     List<String> settings();
 
+    /** Does the work on the next minutes that all settings share. */
+    void observe(DemandChunk chunk);
+
     /**
-     * Hears the next minutes, and has each setting order what it wants at each of them.
+     * Orders the sizes of one setting in the chunk that was observed last. A setting is played in all chunks or in none.
      *
-     * @param runs one for each setting
+     * @param setting an index of {@link #settings}
      */
-    void play(DemandChunk chunk, PolicyRun[] runs);
+    void play(int setting, DemandChunk chunk, PolicyRun run);
 }

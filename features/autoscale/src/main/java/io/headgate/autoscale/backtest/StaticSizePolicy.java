@@ -15,6 +15,9 @@ final class StaticSizePolicy implements SimulatedPolicy {
     private final long until;
     private double peak;
 
+    /** The peak until each evaluation of the current chunk; none after the size is fixed. */
+    private double[] peaks = {};
+
     /** @param until the minute from which it is fixed */
     StaticSizePolicy(long until) {
         this.until = until;
@@ -28,15 +31,24 @@ final class StaticSizePolicy implements SimulatedPolicy {
     }
 
     @Override
-    public void play(DemandChunk chunk, PolicyRun[] runs) {
+    public void observe(DemandChunk chunk) {
+        peaks = new double[chunk.looks(EVERY)];
+        int looks = 0;
         for (int i = 0; i < chunk.demand().length && chunk.first() + i <= until; i++) {
             long minute = chunk.first() + i;
             peak = minute < until && chunk.demand()[i] > peak ? chunk.demand()[i] : peak;
             if (minute % EVERY == 0) {
-                for (int setting = 0; setting < runs.length; setting++) {
-                    runs[setting].order(PolicyComparison.whole(peak * FACTORS[setting]), minute, chunk);
-                }
+                peaks[looks++] = peak;
             }
+        }
+        peaks = Arrays.copyOf(peaks, looks);
+    }
+
+    @Override
+    public void play(int setting, DemandChunk chunk, PolicyRun run) {
+        for (int look = 0; look < peaks.length; look++) {
+            long minute = chunk.firstLook(EVERY) + (long) look * EVERY;
+            run.order(PolicyComparison.whole(peaks[look] * FACTORS[setting]), minute, chunk);
         }
     }
 }

@@ -24,8 +24,9 @@ final class VpaPolicy implements SimulatedPolicy {
     private final DecayingHistogram histogram = new DecayingHistogram(HALF_LIFE);
     private final double[] percentiles = new double[PARTS.length];
     private long minutes;
+    private Evaluations looks = new Evaluations(0);
 
-    /** What is known at each look at a chunk. */
+    /** The inputs of each evaluation of a chunk. */
     private static final class Evaluations {
         private final double[][] percentiles;
 
@@ -53,26 +54,21 @@ final class VpaPolicy implements SimulatedPolicy {
     }
 
     @Override
-    public void play(DemandChunk chunk, PolicyRun[] runs) {
-        var looks = new Evaluations(chunk.looks(EVERY));
+    public void observe(DemandChunk chunk) {
+        looks = new Evaluations(chunk.looks(EVERY));
         long nextLook = chunk.firstLook(EVERY);
         int look = 0;
         for (int i = 0; i < chunk.demand().length; i++) {
             histogram.add(chunk, i);
             if (chunk.first() + i == nextLook) {
-                look(looks, look++, minutes + chunk.known()[i + 1]);
+                look(look++, minutes + chunk.known()[i + 1]);
                 nextLook += EVERY;
             }
         }
         minutes += chunk.known()[chunk.demand().length];
-        int targets = PARTS.length - FIRST_TARGET;
-        for (int setting = 0; setting < runs.length; setting++) {
-            double[] wanted = looks.percentiles[FIRST_TARGET + setting % targets];
-            play(1 + MARGINS[setting / targets], wanted, looks, chunk, runs[setting]);
-        }
     }
 
-    private void look(Evaluations looks, int look, long known) {
+    private void look(int look, long known) {
         histogram.percentiles(PARTS, percentiles);
         for (int part = 0; part < PARTS.length; part++) {
             looks.percentiles[part][look] = percentiles[part];
@@ -82,7 +78,11 @@ final class VpaPolicy implements SimulatedPolicy {
         looks.upperFactors[look] = 1 + 1 / days;
     }
 
-    private static void play(double margin, double[] wanted, Evaluations looks, DemandChunk chunk, PolicyRun run) {
+    @Override
+    public void play(int setting, DemandChunk chunk, PolicyRun run) {
+        int targets = PARTS.length - FIRST_TARGET;
+        double margin = 1 + MARGINS[setting / targets];
+        double[] wanted = looks.percentiles[FIRST_TARGET + setting % targets];
         double before = 0;
         double target = 0;
         for (int look = 0; look < wanted.length; look++) {
