@@ -16,7 +16,7 @@ final class AutopilotPolicy implements SimulatedPolicy {
     private static final double[] PARTS = {0.9, 0.95, 0.98, 0.995, 1};
     private static final double[] MARGINS = {0, 0.1, 0.15, 0.5, 1, 2, 4};
 
-    private final DecayingHistogram histogram = new DecayingHistogram(HALF_LIFE);
+    private final DecayingHistogram histogram = new DecayingHistogram(HALF_LIFE, PARTS);
     private final double[] percentiles = new double[PARTS.length];
 
     /** Of the last hour, for each percentile. */
@@ -51,13 +51,13 @@ final class AutopilotPolicy implements SimulatedPolicy {
     }
 
     private void look(long minute, int look) {
-        histogram.percentiles(PARTS, percentiles);
+        histogram.percentiles(percentiles);
         int now = (int) Math.floorMod(minute / EVERY, (long) LOOKS);
         for (int part = 0; part < PARTS.length; part++) {
             lately[part][now] = percentiles[part];
             double most = 0;
             for (double each : lately[part]) {
-                most = Math.max(most, each);
+                most = each > most ? each : most;
             }
             greatest[part][look] = most;
         }

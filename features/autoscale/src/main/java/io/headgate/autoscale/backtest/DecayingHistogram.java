@@ -26,6 +26,11 @@ final class DecayingHistogram {
     private static final int MOST_DOUBLINGS = 100;
 
     private final double[] weights = new double[BUCKETS];
+
+    /** For each bucket before {@link #summedUntil}, the sum of the weights up to and including its own. */
+    private final double[] sums = new double[BUCKETS];
+
+    private int summedUntil;
     private final int halfLifeMinutes;
     private double total;
     private int lowest = BUCKETS;
@@ -38,7 +43,15 @@ final class DecayingHistogram {
     private long weighed = Long.MIN_VALUE;
     private final double perMinute;
 
-    DecayingHistogram(int halfLifeMinutes) {
+    private final double[] parts;
+
+    /** The bucket in which each of the parts was last found. */
+    private final int[] found;
+
+    /** @param parts the percentiles to track, as fractions from 0 to 1 */
+    DecayingHistogram(int halfLifeMinutes, double[] parts) {
+        this.parts = parts;
+        found = new int[parts.length];
         this.halfLifeMinutes = halfLifeMinutes;
         perMinute = Math.pow(2, 1.0 / halfLifeMinutes);
     }
@@ -46,6 +59,11 @@ final class DecayingHistogram {
     /** A percentile for people: {@code p99.5}. */
     static String name(double part) {
         return "p" + BigDecimal.valueOf(100 * part).stripTrailingZeros().toPlainString();
+    }
+
+    /** Returns the bucket of a value that is 0 or more. */
+    static int bucket(double value) {
+        return Math.min((int) (Math.log(1 + value * (GROWTH - 1) / FIRST) / LOG_GROWTH), BUCKETS - 1);
     }
 
     /** Adds a minute of a chunk, if it is known. */
@@ -60,8 +78,8 @@ final class DecayingHistogram {
         }
         weight = minute == weighed + 1 ? weight * perMinute : weight(minute);
         weighed = minute;
-        int bucket = (int) (Math.log(1 + value * (GROWTH - 1) / FIRST) / LOG_GROWTH);
-        bucket = Math.min(bucket, BUCKETS - 1);
+        int bucket = chunk.buckets()[index];
+        summedUntil = Math.min(summedUntil, bucket);
         weights[bucket] += weight;
         total += weight;
         lowest = Math.min(lowest, bucket);
@@ -77,25 +95,34 @@ final class DecayingHistogram {
             double factor = Math.pow(2, -(double) (minute - origin) / halfLifeMinutes);
             Arrays.setAll(weights, i -> weights[i] * factor);
             total *= factor;
+            summedUntil = 0;
         }
         origin = minute;
         weighed = Long.MIN_VALUE;
     }
 
-    /**
-     * The ends of the buckets that these parts of all samples do not exceed.
-     *
-     * @param parts ascending, within 0..1
-     * @param into takes one for each
-     */
-    void percentiles(double[] parts, double[] into) {
-        double sum = 0;
-        int next = 0;
-        for (int bucket = lowest; bucket <= highest && next < parts.length; bucket++) {
+    /** Writes the end of each percentile's bucket into the array; nothing if there is no sample. */
+    void percentiles(double[] into) {
+        if (highest < 0) {
+            return;
+        }
+        double sum = summedUntil == 0 ? 0 : sums[summedUntil - 1];
+        for (int bucket = summedUntil; bucket <= highest; bucket++) {
             sum += weights[bucket];
-            while (next < parts.length && (sum >= parts[next] * total || bucket == highest)) {
-                into[next++] = ENDS[bucket];
+            sums[bucket] = sum;
+        }
+        summedUntil = highest + 1;
+        for (int i = 0; i < parts.length; i++) {
+            // A percentile rarely moves, so the search starts where it was.
+            int bucket = Math.clamp(found[i], lowest, highest);
+            while (bucket > lowest && sums[bucket - 1] >= parts[i] * total) {
+                bucket--;
             }
+            while (bucket < highest && sums[bucket] < parts[i] * total) {
+                bucket++;
+            }
+            found[i] = bucket;
+            into[i] = ENDS[bucket];
         }
     }
 }

@@ -20,6 +20,7 @@ final class DemandChunk {
     private final double[] demand;
     private final int[] known;
     private final double[] peaks;
+    private final int[] buckets;
 
     /** The last minute before each one that had a greater demand; -1 if none of this chunk had. */
     private final int[] higher;
@@ -33,11 +34,13 @@ final class DemandChunk {
         this.earlier = earlier;
         known = new int[demand.length + 1];
         peaks = new double[demand.length / BLOCK + 1];
+        buckets = new int[demand.length];
         higher = new int[demand.length];
         for (int i = 0; i < demand.length; i++) {
             double amount = demand[i];
             known[i + 1] = known[i] + (amount >= 0 ? 1 : 0);
             peaks[i / BLOCK] = amount > peaks[i / BLOCK] ? amount : peaks[i / BLOCK];
+            buckets[i] = DecayingHistogram.bucket(amount);
             int before = i - 1;
             while (before >= 0 && !isHigher(demand[before], amount)) {
                 before = higher[before];
@@ -82,6 +85,11 @@ final class DemandChunk {
     /** The greatest demand of each block of {@link #BLOCK} minutes. */
     double[] peaks() {
         return peaks;
+    }
+
+    /** The {@linkplain DecayingHistogram#bucket bucket} of each known minute, which all histograms share. */
+    int[] buckets() {
+        return buckets;
     }
 
     long end() {

@@ -15,7 +15,7 @@ interface SimulatedPolicy {
     void observe(DemandChunk chunk);
 
     /**
-     * Orders the sizes of one setting in the chunk that was observed last. A setting is played in all chunks or in none.
+     * Orders the sizes of one setting in the chunk that was observed last. A setting plays all chunks or none.
      *
      * @param setting an index of {@link #settings}
      */

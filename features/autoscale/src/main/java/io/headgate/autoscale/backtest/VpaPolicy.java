@@ -21,7 +21,7 @@ final class VpaPolicy implements SimulatedPolicy {
     private static final int FIRST_TARGET = 1;
     private static final double[] MARGINS = {0, 0.15, 0.5, 1, 2, 4, 8};
 
-    private final DecayingHistogram histogram = new DecayingHistogram(HALF_LIFE);
+    private final DecayingHistogram histogram = new DecayingHistogram(HALF_LIFE, PARTS);
     private final double[] percentiles = new double[PARTS.length];
     private long minutes;
     private Evaluations looks = new Evaluations(0);
@@ -69,7 +69,7 @@ final class VpaPolicy implements SimulatedPolicy {
     }
 
     private void look(int look, long known) {
-        histogram.percentiles(PARTS, percentiles);
+        histogram.percentiles(percentiles);
         for (int part = 0; part < PARTS.length; part++) {
             looks.percentiles[part][look] = percentiles[part];
         }
