@@ -231,7 +231,9 @@ final class PolicyComparison implements MinuteSink {
 
     /** Returns the size that a setting has requested, in steps; 0 during the warm-up. */
     double size(PolicyKind way, int setting) {
-        return early == null ? player(way).runs[setting - player(way).firstSetting].size() : 0;
+        return early == null
+                ? player(way).runs[setting - player(way).firstSetting].size()
+                : 0;
     }
 
     /** Returns the load that one step can serve; 0 during the warm-up. */

@@ -22,6 +22,8 @@ import java.util.Map;
  *       an evaluation can only add more capacity.
  * </ul>
  *
+ * <p>In most minutes, no setting has a shortage or an evaluation that could change its size. Those are skipped.
+ *
  * <p>Confined to its owner.
  */
 final class RecommenderReplay {
@@ -36,7 +38,7 @@ final class RecommenderReplay {
 
     private final DemandHistory history;
     private final int startUpMinutes;
-    private final List<SimulatedLoop> loops = new ArrayList<>();
+    private final List<LoopGroup> groups = new ArrayList<>();
 
     RecommenderReplay(BacktestOptions options) {
         history = new DemandHistory(
@@ -44,65 +46,136 @@ final class RecommenderReplay {
         startUpMinutes = Minutes.in(options.startUp());
     }
 
-    /** Adds a setting, whose decisions go to {@code run}. */
+    /** Adds a setting, whose decisions go to {@code run}, before the first minute. */
     void add(RecommenderSettings settings, PolicyRun run) {
-        loops.add(new SimulatedLoop(new SizeDecider(history, settings, run.size()), run));
+        if (groups.isEmpty() || !groups.getLast().accepts(settings)) {
+            groups.add(new LoopGroup(settings));
+        }
+        groups.getLast().loops.add(new SimulatedLoop(new SizeDecider(history, settings, run.size()), run));
     }
 
     /** Replays the next minutes. */
     void play(DemandChunk chunk) {
-        double[] demand = chunk.demand();
-        for (int i = 0; i < demand.length; i++) {
-            long minute = chunk.first() + i;
-            history.advanceTo(minute);
-            if (demand[i] >= 0) {
-                history.add(new Usage("", ScalingResource.REQUESTS, demand[i], minute * Minutes.MILLIS));
+        for (int i = 0; i < chunk.demand().length; i++) {
+            play(chunk.demand()[i], chunk.first() + i, chunk);
+        }
+    }
+
+    private void play(double demand, long minute, DemandChunk chunk) {
+        history.advanceTo(minute);
+        if (demand >= 0) {
+            history.add(new Usage("", ScalingResource.REQUESTS, demand, minute * Minutes.MILLIS));
+        }
+        for (LoopGroup group : groups) {
+            group.step(demand, minute, chunk);
+        }
+    }
+
+    /** The loops that are evaluated in the same minutes and depend on the same part of the history. */
+    private static final class LoopGroup {
+        private final RecommenderSettings like;
+        private final int intervalMinutes;
+        private final List<SimulatedLoop> loops = new ArrayList<>();
+        private long dueMinute = Long.MIN_VALUE;
+
+        /** The deciders' input revision when they were last due. */
+        private long revision;
+
+        // The least of any loop.
+        private double size;
+        private long readyMinute;
+        private long steadyUntilMinute = Long.MIN_VALUE;
+
+        LoopGroup(RecommenderSettings like) {
+            this.like = like;
+            intervalMinutes = Minutes.in(like.pace().evaluation());
+        }
+
+        boolean accepts(RecommenderSettings settings) {
+            return settings.windows().equals(like.windows())
+                    && settings.pace().equals(like.pace())
+                    && (settings.forecast() == null) == (like.forecast() == null);
+        }
+
+        void step(double demand, long minute, DemandChunk chunk) {
+            boolean isDue = minute >= dueMinute;
+            boolean isRevised = false;
+            if (isDue) {
+                dueMinute = minute + intervalMinutes;
+                long before = revision;
+                revision = loops.getFirst().decider.inputRevision();
+                isRevised = revision != before;
             }
+            if (isRevised || demand > size || minute >= readyMinute || (isDue && minute >= steadyUntilMinute)) {
+                stepLoops(demand, minute, isDue, isRevised, chunk);
+            }
+        }
+
+        private void stepLoops(double demand, long minute, boolean isDue, boolean isRevised, DemandChunk chunk) {
+            double leastSize = Double.POSITIVE_INFINITY;
+            long firstReady = Long.MAX_VALUE;
+            long firstUnsteady = Long.MAX_VALUE;
             for (SimulatedLoop loop : loops) {
-                loop.step(demand[i], minute, chunk);
+                loop.react(demand, minute, chunk);
+                if (isDue && (isRevised || minute >= loop.decider.steadyUntilMinute())) {
+                    loop.evaluate(minute, intervalMinutes, chunk);
+                }
+                leastSize = loop.run.size() < leastSize ? loop.run.size() : leastSize;
+                firstReady = Math.min(firstReady, loop.readyMinute);
+                firstUnsteady = Math.min(firstUnsteady, loop.decider.steadyUntilMinute());
             }
+            size = leastSize;
+            readyMinute = firstReady;
+            steadyUntilMinute = firstUnsteady;
         }
     }
 
     /** The control loop of one setting. */
     private final class SimulatedLoop {
+        private static final long NOT_GROWING = Long.MAX_VALUE;
+
         private final SizeDecider decider;
         private final PolicyRun run;
 
-        private boolean isGrowing;
+        private long evaluatedMinute = Long.MAX_VALUE;
 
-        /** While growing, the minute from which all new capacity serves. */
-        private long readyMinute;
+        /** The minute from which all new capacity serves; {@link #NOT_GROWING} if none is starting. */
+        private long readyMinute = NOT_GROWING;
 
         SimulatedLoop(SizeDecider decider, PolicyRun run) {
             this.decider = decider;
             this.run = run;
         }
 
-        void step(double demand, long minute, DemandChunk chunk) {
-            long nowMillis = minute * Minutes.MILLIS;
-            if (isGrowing && minute >= readyMinute) {
-                isGrowing = false;
-                decider.resized(run.size(), nowMillis);
+        /** Reports new capacity that serves, and a shortage. */
+        void react(double demand, long minute, DemandChunk chunk) {
+            if (minute >= readyMinute) {
+                readyMinute = NOT_GROWING;
+                decider.resized(run.size(), minute * Minutes.MILLIS);
             }
-            if (!isGrowing && demand > decider.size()) {
-                apply(decider.onShortage(demand, nowMillis), minute, chunk);
-            }
-            if (decider.isDue(nowMillis)) {
-                apply(decider.evaluate(nowMillis), minute, chunk);
+            if (demand > decider.size() && readyMinute == NOT_GROWING) {
+                apply(decider.onShortage(demand, minute * Minutes.MILLIS), minute, chunk);
             }
         }
 
+        void evaluate(long minute, int intervalMinutes, DemandChunk chunk) {
+            if (minute - intervalMinutes > evaluatedMinute) {
+                decider.skipped((minute - intervalMinutes) * Minutes.MILLIS);
+            }
+            evaluatedMinute = minute;
+            apply(decider.evaluate(minute * Minutes.MILLIS), minute, chunk);
+        }
+
         private void apply(double size, long minute, DemandChunk chunk) {
-            if (isGrowing ? size <= run.size() : size == decider.size()) {
+            if (readyMinute == NOT_GROWING ? size == decider.size() : size <= run.size()) {
                 return;
             }
-            isGrowing = size > run.size() && startUpMinutes > 0;
-            readyMinute = minute + startUpMinutes;
-            run.order(size, minute, chunk);
-            if (!isGrowing) {
+            if (size > run.size() && startUpMinutes > 0) {
+                readyMinute = minute + startUpMinutes;
+            } else {
                 decider.resized(size, minute * Minutes.MILLIS);
             }
+            run.order(size, minute, chunk);
         }
     }
 }

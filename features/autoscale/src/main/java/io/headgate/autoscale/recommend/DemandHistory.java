@@ -29,6 +29,7 @@ public final class DemandHistory {
 
     private long minute = Long.MIN_VALUE;
     private boolean isForecastReady;
+    private long revision;
 
     /** NaN until it is computed for the current samples. */
     private double latestLoad = Double.NaN;
@@ -123,6 +124,7 @@ public final class DemandHistory {
     }
 
     private void dropCaches() {
+        revision++;
         small.reset(minute);
         large.reset(minute);
         latestLoad = Double.NaN;
@@ -149,6 +151,11 @@ public final class DemandHistory {
 
     long minute() {
         return minute;
+    }
+
+    /** Returns a number that increases with each minute and each sample. */
+    long revision() {
+        return revision;
     }
 
     boolean measuresMemory() {

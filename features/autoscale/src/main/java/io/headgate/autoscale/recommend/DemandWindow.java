@@ -1,8 +1,6 @@
 package io.headgate.autoscale.recommend;
 
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,13 +8,20 @@ import org.jspecify.annotations.Nullable;
  * until the history changes, so the settings of a backtest pay for them once. Confined to its owner.
  */
 final class DemandWindow {
+    /** The peak of a window without data. Every known peak is greater. */
+    static final double NO_DATA = Double.NEGATIVE_INFINITY;
+
     private final List<ResourceDemand> resources;
     private final int minutes;
 
-    private final Map<ScalingResource, DemandPeak> peaks = new EnumMap<>(ScalingResource.class);
-
     private long minute;
+
+    /** If false, the two peaks are not computed yet. */
     private boolean hasPeaks;
+
+    private double loadPeak;
+    private double memoryPeak;
+    private long revision;
 
     /** NaN until it is computed. */
     private double coverage = Double.NaN;
@@ -41,24 +46,55 @@ final class DemandWindow {
         return minute - minutes;
     }
 
-    /** Returns the peak of the smoothed demand, in units of size; null if there is no data. */
+    /** Returns the peak of a resource's smoothed demand, in units of size; null if there is no data. Not cached. */
     @Nullable
     DemandPeak peak(ScalingResource resource) {
+        for (ResourceDemand demand : resources) {
+            if (demand.resource() == resource) {
+                return demand.since(firstMinute(), minute);
+            }
+        }
+        return null;
+    }
+
+    /** Returns the greater {@link #peak} of CPU and requests, or {@link #NO_DATA}. */
+    double loadPeak() {
         if (!hasPeaks) {
             findPeaks();
         }
-        return peaks.get(resource);
+        return loadPeak;
+    }
+
+    /** Returns the {@link #peak} of memory, or {@link #NO_DATA}. */
+    double memoryPeak() {
+        if (!hasPeaks) {
+            findPeaks();
+        }
+        return memoryPeak;
+    }
+
+    /** Returns a number that increases when one of the two peaks changes. */
+    long revision() {
+        if (!hasPeaks) {
+            findPeaks();
+        }
+        return revision;
     }
 
     private void findPeaks() {
+        double load = NO_DATA;
+        double memory = NO_DATA;
         for (ResourceDemand demand : resources) {
             DemandPeak peak = demand.since(firstMinute(), minute);
-            if (peak == null) {
-                peaks.remove(demand.resource());
-            } else {
-                peaks.put(demand.resource(), peak);
+            if (peak != null && demand.resource() == ScalingResource.MEMORY) {
+                memory = peak.units();
+            } else if (peak != null) {
+                load = Math.max(load, peak.units());
             }
         }
+        revision += load == loadPeak && memory == memoryPeak ? 0 : 1;
+        loadPeak = load;
+        memoryPeak = memory;
         hasPeaks = true;
     }
 

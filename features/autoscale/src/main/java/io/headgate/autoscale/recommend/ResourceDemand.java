@@ -3,7 +3,6 @@ package io.headgate.autoscale.recommend;
 import io.headgate.autoscale.recommend.RecommenderInput.Usage;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,7 +28,13 @@ final class ResourceDemand {
     private final int median;
     private final int window;
     private final Map<String, double[]> replicas = new TreeMap<>();
-    private final double[] sorted;
+
+    /** The values of {@link #replicas} in its order, which are faster to iterate; null after it has changed. */
+    private double @Nullable [][] rings;
+
+    /** The bits of the amounts of one median, which are ordered as the amounts are. */
+    private final long[] sorted;
+
     private final MonotonicQueue peaks = MonotonicQueue.greatest();
     private final SampleCoverage presence;
 
@@ -54,7 +59,7 @@ final class ResourceDemand {
         median = Minutes.in(windows.median());
         window = Minutes.in(windows.large());
         presence = new SampleCoverage(window);
-        sorted = new double[median];
+        sorted = new long[median];
         ringLength = median + Minutes.in(windows.lateness()) + 2;
         ringMask = 2 * Integer.highestOneBit(ringLength - 1) - 1;
         smoothedCache = emptyRing();
@@ -79,10 +84,27 @@ final class ResourceDemand {
         if (minute <= closed || minute > lastOpen()) {
             return;
         }
-        double[] ring = replicas.computeIfAbsent(usage.replica(), _ -> emptyRing());
+        double[] ring = ring(usage.replica());
         int index = index(minute);
         ring[index] = ring[index] >= usage.amount() ? ring[index] : usage.amount();
         smoothedUntil = Math.min(smoothedUntil, minute - 1);
+    }
+
+    private double[] ring(String replica) {
+        double[] ring = replicas.get(replica);
+        if (ring == null) {
+            ring = emptyRing();
+            replicas.put(replica, ring);
+            rings = null;
+        }
+        return ring;
+    }
+
+    private double[][] rings() {
+        if (rings == null) {
+            rings = replicas.values().toArray(new double[0][]);
+        }
+        return rings;
     }
 
     private double[] emptyRing() {
@@ -117,14 +139,16 @@ final class ResourceDemand {
 
     private void forget(long minute) {
         int index = index(minute);
-        for (Iterator<double[]> all = replicas.values().iterator(); all.hasNext(); ) {
-            double[] ring = all.next();
+        boolean isAnyEmpty = false;
+        for (double[] ring : rings()) {
             if (ring[index] >= 0) {
                 ring[index] = Double.NaN;
-                if (isEmpty(ring)) {
-                    all.remove();
-                }
+                isAnyEmpty |= !(ring[index(minute + 1)] >= 0) && isEmpty(ring);
             }
+        }
+        if (isAnyEmpty) {
+            replicas.values().removeIf(ResourceDemand::isEmpty);
+            rings = null;
         }
     }
 
@@ -173,11 +197,20 @@ final class ResourceDemand {
     /** The greatest of the minutes that are still open, not smoothed; 0 if nothing is known. */
     double latest(long now) {
         double most = 0;
-        for (long open = closed + 1; open <= now; open++) {
-            double its = raw(open);
-            most = its > most ? its : most;
+        if (isShared) {
+            for (long open = closed + 1; open <= now; open++) {
+                double its = raw(open);
+                most = its > most ? its : most;
+            }
+            return most;
         }
-        return most;
+        for (double[] ring : rings()) {
+            for (long open = closed + 1; open <= now; open++) {
+                double its = ring[index(open)];
+                most = its >= 0 ? Math.max(most, its) : most;
+            }
+        }
+        return most / unit;
     }
 
     /** Returns the smoothed demand of a minute that is not settled; NaN if no minute of its median has data. */
@@ -202,33 +235,35 @@ final class ResourceDemand {
             return middle(known);
         }
         double most = Double.NaN;
-        for (double[] ring : replicas.values()) {
+        for (double[] ring : rings()) {
             int known = 0;
             for (long each = minute - median + 1; each <= minute; each++) {
-                known = insert(known, ring[index(each)] / unit);
+                known = insert(known, ring[index(each)]);
             }
-            double its = middle(known);
+            double its = middle(known) / unit;
             most = its > most || Double.isNaN(most) ? its : most;
         }
         return most;
     }
 
+    /** Inserts without a branch on the amounts, which the processor cannot predict. */
     private int insert(int known, double amount) {
         if (!(amount >= 0)) {
             return known;
         }
-        int at = known;
-        while (at > 0 && sorted[at - 1] > amount) {
-            sorted[at] = sorted[at - 1];
-            at--;
+        long greatest = Double.doubleToRawLongBits(amount);
+        for (int i = 0; i < known; i++) {
+            long other = sorted[i];
+            sorted[i] = Math.min(other, greatest);
+            greatest = Math.max(other, greatest);
         }
-        sorted[at] = amount;
+        sorted[known] = greatest;
         return known + 1;
     }
 
     /** The upper one of two: too large a size costs less than too small a one. */
     private double middle(int known) {
-        return known == 0 ? Double.NaN : sorted[known / 2];
+        return known == 0 ? Double.NaN : Double.longBitsToDouble(sorted[known / 2]);
     }
 
     /** What {@link #restore} needs besides the samples of open minutes. */
@@ -256,8 +291,7 @@ final class ResourceDemand {
         presence.restore(seen.lastMinute(), seen.present());
         for (Usage usage : recent) {
             if (usage.resource() == resource) {
-                replicas.computeIfAbsent(usage.replica(), _ -> emptyRing())[index(Minutes.at(usage.atMillis()))] =
-                        usage.amount();
+                ring(usage.replica())[index(Minutes.at(usage.atMillis()))] = usage.amount();
             }
         }
     }
@@ -266,7 +300,7 @@ final class ResourceDemand {
     double raw(long minute) {
         int index = index(minute);
         double all = Double.NaN;
-        for (double[] ring : replicas.values()) {
+        for (double[] ring : rings()) {
             double its = ring[index] / unit;
             if (its >= 0) {
                 all = !(all >= 0) ? its : isShared ? all + its : Math.max(all, its);

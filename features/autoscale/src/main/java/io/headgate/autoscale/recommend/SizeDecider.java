@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * the policy for a size, and then applies holds, manual overrides, the cool-down, the failover reserve and the bounds.
  *
  * <p>The caller advances the history to the current minute before each decision. A decision returns only the size, and
- * {@link #recommendation} builds the reasons on demand, because a backtest makes about 30 decisions for each minute of
+ * {@link #recommendation} builds the reasons on demand, because a backtest makes up to 30 decisions for each minute of
  * a trace. Confined to its owner.
  */
 public final class SizeDecider {
@@ -35,6 +35,7 @@ public final class SizeDecider {
     private final @Nullable ForecastPolicy forecastPolicy;
     private final long evaluationMillis;
     private final long coolDownMillis;
+    private final double greatestStep;
 
     /** More than 0. */
     private double size;
@@ -56,11 +57,19 @@ public final class SizeDecider {
 
     private RecommenderInput.@Nullable Manual manual;
 
+    /** {@link #NEVER} unless the last call was an evaluation that kept the size. */
+    private long steadyUntilMinute = NEVER;
+
     // The last decision.
     private Cause cause = Cause.NOTHING_KNOWN;
     private @Nullable Limit scaleDownBlock;
     private double wanted;
     private double decided;
+
+    /** The argument of the last {@link #fit}, which most decisions repeat; NaN after the size or reserve changed. */
+    private double fitUnits = Double.NaN;
+
+    private double fitSize;
 
     /** The latest load that the forecast was asked about. */
     private double forecastInput;
@@ -82,6 +91,7 @@ public final class SizeDecider {
         forecastPolicy = forecast == null ? null : new ForecastPolicy(forecast.lossBudget());
         evaluationMillis = settings.pace().evaluation().toMillis();
         coolDownMillis = settings.pace().coolDown().toMillis();
+        greatestStep = settings.pace().greatestStep();
     }
 
     /** @throws IllegalArgumentException if no target can have this size */
@@ -103,12 +113,19 @@ public final class SizeDecider {
             wasRaisedForLoad = checkSize(next) > size && next <= pendingForLoad;
             pendingForLoad = wasRaisedForLoad && next < pendingForLoad ? pendingForLoad : 0;
             size = next;
+            dropCaches();
             changedAtMillis = nowMillis;
         }
     }
 
     void reserve(double floor) {
         reserved = floor;
+        dropCaches();
+    }
+
+    private void dropCaches() {
+        fitUnits = Double.NaN;
+        steadyUntilMinute = NEVER;
     }
 
     /** Sets or, with null, ends the manual override, and evaluates. */
@@ -120,6 +137,28 @@ public final class SizeDecider {
     /** Returns whether the next periodic evaluation is due. */
     public boolean isDue(long nowMillis) {
         return hasPassed(evaluationMillis, evaluatedAtMillis, nowMillis);
+    }
+
+    /**
+     * Returns a number that changes with the part of the history that evaluations depend on. Deciders with the same
+     * history, windows and policy return the same number.
+     */
+    public long inputRevision() {
+        return usesForecast() ? -history.revision() : windows.revision();
+    }
+
+    /**
+     * Returns the minute before which evaluations keep the size, as the last one did, unless the {@link #inputRevision}
+     * changes or the history is held. A caller may leave them out, if it reports the last of them to {@link #skipped}.
+     */
+    public long steadyUntilMinute() {
+        return steadyUntilMinute;
+    }
+
+    /** Records, before the next evaluation, the time of the last one that was left out. */
+    public void skipped(long atMillis) {
+        evaluatedAtMillis = atMillis;
+        windows.repeat(Minutes.at(atMillis));
     }
 
     private boolean isCoolingDown(long nowMillis) {
@@ -138,16 +177,24 @@ public final class SizeDecider {
             return imposed();
         }
         if (!usesForecast()) {
-            double proposed = windows.propose(size, reserved);
-            return Double.isNaN(proposed)
-                    ? decide(Cause.NOTHING_KNOWN, size, null)
-                    : decideUnlessBlocked(Cause.WINDOWS, proposed, nowMillis);
+            return evaluateWindows(nowMillis);
         }
         double forLoad = forecast(history.latestLoad()).size();
         double forMemory = windows.proposeForMemory(size, reserved);
         return forMemory > forLoad
                 ? decideUnlessBlocked(Cause.WINDOWS, forMemory, nowMillis)
                 : decideUnlessBlocked(Cause.FORECAST, forLoad, nowMillis);
+    }
+
+    private double evaluateWindows(long nowMillis) {
+        double proposed = windows.propose(size, reserved);
+        if (Double.isNaN(proposed)) {
+            return decide(Cause.NOTHING_KNOWN, size, null);
+        }
+        if (decideUnlessBlocked(Cause.WINDOWS, proposed, nowMillis) == size && fit(proposed) == size) {
+            steadyUntilMinute = windows.steadyUntilMinute();
+        }
+        return decided;
     }
 
     /**
@@ -236,9 +283,13 @@ public final class SizeDecider {
 
     /** Records a decision, and returns the allowed size for it. */
     private double decide(Cause by, double units, @Nullable Limit block) {
-        cause = by;
-        scaleDownBlock = block;
+        // Storing a reference takes a barrier of the garbage collector, and these two rarely change.
+        if (cause != by || scaleDownBlock != block) {
+            cause = by;
+            scaleDownBlock = block;
+        }
         wanted = units;
+        steadyUntilMinute = NEVER;
         decided = by == Cause.HOLD ? size : fit(withinGreatestStep());
         if (decided > size) {
             boolean isForLoad =
@@ -249,17 +300,20 @@ public final class SizeDecider {
     }
 
     private double withinGreatestStep() {
-        double step = settings.pace().greatestStep();
-        if (cause == Cause.MANUAL || Double.isInfinite(step)) {
+        if (cause == Cause.MANUAL || Double.isInfinite(greatestStep)) {
             return wanted;
         }
-        double most = Math.max(size * step, target.sizes().above(size));
-        double least = Math.min(size / step, target.sizes().below(size));
+        double most = Math.max(size * greatestStep, target.sizes().above(size));
+        double least = Math.min(size / greatestStep, target.sizes().below(size));
         return Math.clamp(wanted, least, most);
     }
 
     private double fit(double units) {
-        return target.fit(units, size, reserved);
+        if (units != fitUnits) {
+            fitUnits = units;
+            fitSize = target.fit(units, size, reserved);
+        }
+        return fitSize;
     }
 
     /** Returns the last decision with its reasons. Must be called before this decider or the history changes. */
@@ -325,7 +379,7 @@ public final class SizeDecider {
         size = state.size();
         changedAtMillis = state.changedAtMillis();
         evaluatedAtMillis = state.evaluatedAtMillis();
-        reserved = state.reserved();
+        reserve(state.reserved());
         manual = state.manual();
         RecommenderState.Learned learned = state.learned();
         if (learned != null) {

@@ -40,6 +40,16 @@ final class TwoWindowMerger {
         return isRising;
     }
 
+    /** Returns the first minute in which the last need may stop rising, if it stays the same. */
+    long risesUntilMinute() {
+        return lows.minute(lows.since(Long.MIN_VALUE)) + memory + 1;
+    }
+
+    /** Remembers a need again, when it is known to rise or not to rise as before. */
+    void repeat(double need, long minute) {
+        lows.add(minute, need);
+    }
+
     /** The size that the row picks. */
     static double pick(WindowMergeRule row, boolean isRising, double large, double small, double size) {
         return switch (row.pick()) {

@@ -1,5 +1,10 @@
 package io.headgate.autoscale.recommend;
 
+import static io.headgate.autoscale.recommend.DemandWindow.NO_DATA;
+import static io.headgate.autoscale.recommend.ScalingResource.CPU;
+import static io.headgate.autoscale.recommend.ScalingResource.MEMORY;
+import static io.headgate.autoscale.recommend.ScalingResource.REQUESTS;
+
 import io.headgate.autoscale.recommend.Recommendation.WindowProposal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +21,8 @@ final class TwoWindowPolicy {
     private final RecommenderSettings.Headroom headroom;
     private final TwoWindowMerger merger;
     private final Window small;
+
+    /** The same object as {@link #small} if they have the same length. */
     private final Window large;
 
     /** Demand that found no capacity. */
@@ -24,9 +31,14 @@ final class TwoWindowPolicy {
     /** Sizes whose memory was full. */
     private final MonotonicQueue kills = MonotonicQueue.greatest();
 
-    // How the last proposal was merged.
-    private WindowMergeRule rule = WindowMergeRule.NONE_NONE;
+    // The inputs of the last proposal, from which explain() derives its reasons.
+    private boolean includesLoad;
+    private double size;
+    private double reserved;
     private boolean isRising;
+
+    /** The first minute in which a shortage or kill that the last proposal used has left its window. */
+    private long expiryMinute;
 
     TwoWindowPolicy(DemandHistory history, RecommenderSettings settings) {
         this.history = history;
@@ -34,7 +46,8 @@ final class TwoWindowPolicy {
         loadAim = load.aim();
         headroom = settings.memory();
         small = new Window(history.window(settings.windows().small()));
-        large = new Window(history.window(settings.windows().large()));
+        DemandWindow largeDemand = history.window(settings.windows().large());
+        large = largeDemand == small.demand ? small : new Window(largeDemand);
         merger = new TwoWindowMerger(Minutes.in(settings.windows().small()));
     }
 
@@ -51,19 +64,47 @@ final class TwoWindowPolicy {
     }
 
     private double merge(boolean includesLoad, double size, double reserved) {
+        this.includesLoad = includesLoad;
+        this.size = size;
+        this.reserved = reserved;
         shortages.forgetBefore(large.demand.firstMinute());
         kills.forgetBefore(large.demand.firstMinute());
-        large.update(includesLoad, size);
-        small.update(includesLoad, size);
-        if (!large.hasData) {
+        expiryMinute = Long.MAX_VALUE;
+        large.update();
+        if (small != large) {
+            small.update();
+        }
+        if (!large.hasData()) {
             return Double.NaN;
         }
-        double wantedSmall = small.hasData ? small.wanted : size;
-        isRising = small.hasData && merger.isRising(small.need, history.minute());
+        isRising = small.hasData() && merger.isRising(small.need, history.minute());
+        // Every rule picks one of the two or the current size, and the latter only if they differ.
+        return large.wanted == small.wanted
+                ? small.wanted
+                : TwoWindowMerger.pick(rule(), isRising, large.wanted, small.wanted, size);
+    }
+
+    /** Returns a number that increases when a peak of either window changes. */
+    long revision() {
+        return small.demand.revision() + large.demand.revision();
+    }
+
+    /** Returns the first minute in which the same peaks and size may lead to another proposal than the last. */
+    long steadyUntilMinute() {
+        return small.hasData() && isRising ? Math.min(expiryMinute, merger.risesUntilMinute()) : expiryMinute;
+    }
+
+    /** Has the effect of making the last proposal again in a minute before {@link #steadyUntilMinute}. */
+    void repeat(long minute) {
+        if (small.hasData()) {
+            merger.repeat(small.need, minute);
+        }
+    }
+
+    private WindowMergeRule rule() {
         ScalingTarget target = history.target();
-        rule = WindowMergeRule.of(
-                target.fit(large.wanted, size, reserved), target.fit(wantedSmall, size, reserved), size);
-        return TwoWindowMerger.pick(rule, isRising, large.wanted, wantedSmall, size);
+        return WindowMergeRule.of(
+                target.fit(large.wanted, size, reserved), target.fit(small.wanted, size, reserved), size);
     }
 
     /** Returns the fraction of the small window that has data. */
@@ -83,7 +124,7 @@ final class TwoWindowPolicy {
 
     /** Adds the reasons for the last proposal. */
     Recommendation explain(Recommendation recommendation) {
-        return recommendation.withWindows(large.proposal(), small.proposal(), rule, isRising);
+        return recommendation.withWindows(large.proposal(), small.proposal(), rule(), isRising);
     }
 
     List<DemandPeak> lows() {
@@ -104,63 +145,76 @@ final class TwoWindowPolicy {
         kills.restore(state.kills());
     }
 
+    private Watermarks memory() {
+        return headroom.watermarks(/* wasKilled= */ !kills.isEmpty());
+    }
+
     /** The last proposal of one window: the greatest of any resource. Reused, so that evaluations do not allocate. */
     private final class Window {
         private final DemandWindow demand;
 
-        /** If false, the other fields have no meaning. */
-        private boolean hasData;
-
+        /** The current size if there is no data. */
         private double wanted;
-        private double need;
-        private ScalingResource resource = ScalingResource.CPU;
-        private double peakUnits;
-        private long peakMillis;
+
+        private double need = NO_DATA;
 
         Window(DemandWindow demand) {
             this.demand = demand;
         }
 
-        void update(boolean includesLoad, double size) {
-            hasData = false;
-            if (includesLoad) {
-                offerLoad(ScalingResource.CPU, demand.peak(ScalingResource.CPU), size);
-                offerLoad(ScalingResource.REQUESTS, demand.peak(ScalingResource.REQUESTS), size);
-            }
-            offerMemory(demand.peak(ScalingResource.MEMORY), size);
-            if (includesLoad) {
-                offerLoad(ScalingResource.REQUESTS, shortages.peak(demand.firstMinute()), size);
-            }
-            offerMemory(kills.peak(demand.firstMinute()), size);
+        boolean hasData() {
+            return need != NO_DATA;
         }
 
-        private void offerLoad(ScalingResource of, @Nullable DemandPeak peak, double size) {
-            if (peak != null) {
-                offer(of, peak, load.wanted(peak.units(), size), peak.units() / loadAim);
-            }
-        }
-
-        private void offerMemory(@Nullable DemandPeak peak, double size) {
-            if (peak != null) {
-                Watermarks memory = headroom.watermarks(/* wasKilled= */ !kills.isEmpty());
-                offer(ScalingResource.MEMORY, peak, memory.wanted(peak.units(), size), peak.units() / memory.aim());
+        /** A greater peak never wants a smaller size, so only the greatest under each pair of watermarks matters. */
+        void update() {
+            double loadPeak = includesLoad ? greatest(demand.loadPeak(), shortages) : NO_DATA;
+            need = loadPeak / loadAim;
+            wanted = loadPeak == NO_DATA || load.fits(loadPeak, size) ? size : need;
+            double memoryPeak = greatest(demand.memoryPeak(), kills);
+            if (memoryPeak != NO_DATA) {
+                Watermarks memory = memory();
+                wanted = Math.max(hasData() ? wanted : 0, memory.wanted(memoryPeak, size));
+                need = Math.max(need, memoryPeak / memory.aim());
             }
         }
 
-        private void offer(ScalingResource of, DemandPeak peak, double itsWanted, double itsNeed) {
-            if (!hasData || itsWanted > wanted || (itsWanted == wanted && itsNeed > need)) {
-                wanted = itsWanted;
-                resource = of;
-                peakUnits = peak.units();
-                peakMillis = peak.atMillis();
+        private double greatest(double measured, MonotonicQueue revealed) {
+            int index = revealed.since(demand.firstMinute());
+            if (index < 0) {
+                return measured;
             }
-            need = hasData && need > itsNeed ? need : itsNeed;
-            hasData = true;
+            expiryMinute = Math.min(expiryMinute, revealed.minute(index) + demand.minutes() + 1);
+            return Math.max(measured, revealed.value(index));
         }
 
+        /** Returns the last proposal with the peak that determined it; null if there is no data. */
         @Nullable
         WindowProposal proposal() {
-            return hasData ? new WindowProposal(wanted, need, resource, new DemandPeak(peakUnits, peakMillis)) : null;
+            WindowProposal best = null;
+            if (includesLoad) {
+                best = greater(best, CPU, demand.peak(CPU));
+                best = greater(best, REQUESTS, demand.peak(REQUESTS));
+            }
+            best = greater(best, MEMORY, demand.peak(MEMORY));
+            if (includesLoad) {
+                best = greater(best, REQUESTS, shortages.peak(demand.firstMinute()));
+            }
+            return greater(best, MEMORY, kills.peak(demand.firstMinute()));
+        }
+
+        private @Nullable WindowProposal greater(
+                @Nullable WindowProposal best, ScalingResource resource, @Nullable DemandPeak peak) {
+            if (peak == null) {
+                return best;
+            }
+            Watermarks marks = resource == MEMORY ? memory() : load;
+            double itsWanted = marks.wanted(peak.units(), size);
+            double itsNeed = peak.units() / marks.aim();
+            double mostNeed = best == null ? itsNeed : Math.max(best.need(), itsNeed);
+            return best == null || itsWanted > best.size() || (itsWanted == best.size() && itsNeed > best.need())
+                    ? new WindowProposal(itsWanted, mostNeed, resource, peak)
+                    : new WindowProposal(best.size(), mostNeed, best.resource(), best.peak());
         }
     }
 }

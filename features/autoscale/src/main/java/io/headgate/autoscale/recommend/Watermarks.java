@@ -32,7 +32,11 @@ public record Watermarks(double low, double high) {
 
     /** The size to have when this many units are used of one of {@code size}; {@code size} itself where it fits. */
     public double wanted(double used, double size) {
-        boolean fits = used >= low * size && used <= high * size;
-        return fits ? size : used / aim();
+        return fits(used, size) ? size : used / aim();
+    }
+
+    /** Returns whether this usage of a size is between the watermarks. */
+    boolean fits(double used, double size) {
+        return used >= low * size && used <= high * size;
     }
 }

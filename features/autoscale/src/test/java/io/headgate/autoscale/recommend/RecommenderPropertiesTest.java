@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 final class RecommenderPropertiesTest {
     /** What rises is remembered for twice the small window. */
@@ -87,6 +88,90 @@ final class RecommenderPropertiesTest {
                 assertThat(heard.size()).isBetween(least, most);
                 recommender.step(new RecommenderInput.Resized(heard.size()), now);
             }
+        }
+    }
+
+    /** A recommender that has just been restored has cached nothing. */
+    @HegelTest
+    void cachedResultsChangeNoRecommendation(TestCase tc) {
+        ScalingTarget target = target(sizes(tc), 1, 90);
+        var recommender = new Recommender(target, RecommenderSettings.DEFAULT, 8);
+        long now = 0;
+        for (RecommenderInput drawn :
+                tc.draw(lists(sampledFrom(inputs())).minSize(20).maxSize(60), "inputs")) {
+            now += tc.draw(sampledFrom(1_000L, 60_000L, 600_000L), "later");
+            RecommenderInput input = drawn instanceof RecommenderInput.Usage usage ? at(usage, now) : drawn;
+            var restored = new Recommender(target, RecommenderSettings.DEFAULT, recommender.state());
+
+            Optional<Recommendation> heard = recommender.step(input, now);
+
+            assertThat(heard).isEqualTo(restored.step(input, now));
+            if (heard.isPresent()) {
+                recommender.step(new RecommenderInput.Resized(heard.get().size()), now);
+            }
+        }
+    }
+
+    /** The size comes from the greatest peaks alone, and the explanation from each resource, shortage and kill. */
+    @HegelTest
+    void theWindowsChooseTheSizeThatTheirExplanationDerives(TestCase tc) {
+        var units = Map.of(ScalingResource.CPU, 1.0, ScalingResource.REQUESTS, 3.0, ScalingResource.MEMORY, 2.0);
+        var target = new ScalingTarget("a", ScalingTarget.Shape.REPLICAS, units, new AllowedSizes.Steps(1), 1, 1e6);
+        var settings = RecommenderSettings.DEFAULT.with(Duration.ofMinutes(10), Duration.ofMinutes(40));
+        var history = new DemandHistory(target, settings);
+        var windows = new TwoWindowPolicy(history, settings);
+        for (int minute = 100; minute < 180; minute += 8) {
+            history.advanceTo(minute);
+            double amount = tc.draw(integers(0, 40), "amount");
+            switch (tc.draw(integers(0, 4), "input")) {
+                case 0 -> windows.retainForLoad(amount);
+                case 1 -> windows.addKill(amount);
+                default -> {
+                    ScalingResource resource = tc.draw(sampledFrom(ScalingResource.values()), "resource");
+                    history.add(new RecommenderInput.Usage("a", resource, amount, minute * Minutes.MILLIS));
+                }
+            }
+            double size = tc.draw(integers(1, 40), "size");
+
+            double proposed = tc.draw(sampledFrom(true, false), "includes load")
+                    ? windows.propose(size, /* reserved= */ 0)
+                    : windows.proposeForMemory(size, /* reserved= */ 0);
+
+            Recommendation why = windows.explain(
+                    Recommendation.of(Recommendation.Cause.WINDOWS, size, size, List.of(), /* forecast= */ null));
+            if (why.large() == null) {
+                assertThat(proposed).isNaN();
+            } else {
+                double large = why.large().size();
+                double small = why.small() == null ? size : why.small().size();
+                var rule = WindowMergeRule.of(target.fit(large, size, 0), target.fit(small, size, 0), size);
+                assertThat(proposed).isEqualTo(TwoWindowMerger.pick(rule, why.isRising(), large, small, size));
+            }
+        }
+    }
+
+    @HegelTest
+    void theSmoothedDemandIsTheUpperMedianOfTheKnownMinutes(TestCase tc) {
+        List<Integer> amounts =
+                tc.draw(lists(integers(-20, 20)).minSize(1).maxSize(60), "amounts, negative if unknown");
+        var demand =
+                new ResourceDemand(ScalingResource.CPU, SimulatedTarget.CORES, RecommenderSettings.DEFAULT.windows());
+        for (int minute = 0; minute < amounts.size(); minute++) {
+            demand.close(minute - 1);
+            if (amounts.get(minute) >= 0) {
+                demand.add(new RecommenderInput.Usage(
+                        "a", ScalingResource.CPU, amounts.get(minute), minute * Minutes.MILLIS));
+            }
+
+            List<Integer> known = amounts.subList(Math.max(0, minute - 9), minute + 1).stream()
+                    .filter(amount -> amount >= 0)
+                    .sorted()
+                    .toList();
+            assertThat(demand.since(minute, minute))
+                    .isEqualTo(
+                            known.isEmpty()
+                                    ? null
+                                    : new DemandPeak(known.get(known.size() / 2), minute * Minutes.MILLIS));
         }
     }
 
