@@ -532,7 +532,12 @@ scaling:
     max-replicas: 10
     replica: { requests: 100 }
     policy: forecast
-    behavior: { loss-budget: 0.1%, start-up: 3m, watermarks: { low: 50%, high: 80% }, resume-after: 1h }
+    behavior:
+      loss-budget: 0.1%
+      spend-budget: true
+      start-up: 3m
+      watermarks: { low: 50%, high: 80% }
+      resume-after: 1h
     actuator:
       kubernetes:
         { namespace: shop, deployment: stock, service: stock, port: http, kubeconfig: cluster.yaml, context: eu }

@@ -87,6 +87,11 @@ final class ScaleBacktestCommand implements Callable<Integer> {
     private double lostPercent = 0.1;
 
     @Option(
+            names = "--no-spend-budget",
+            description = "Run the forecast policy without spend-budget: true, as a configuration does by default.")
+    private boolean keepsBudget;
+
+    @Option(
             names = "--price",
             paramLabel = "AMOUNT",
             description = "Price of one unit of the traces, such as a core, for one hour. Adds monthly costs to the"
@@ -134,7 +139,7 @@ final class ScaleBacktestCommand implements Callable<Integer> {
 
     private BacktestOptions backtestOptions() {
         try {
-            return new BacktestOptions(options.settings(), startUp, warmUp, step, lostPercent / 100);
+            return new BacktestOptions(options.settings(), startUp, warmUp, step, lostPercent / 100, !keepsBudget);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }

@@ -40,6 +40,11 @@ final class SizingPolicyOptions {
     private @Nullable String lossBudget;
 
     @Option(
+            names = "--spend-budget",
+            description = "For the forecast: save capacity until the loss approaches the budget.")
+    private boolean spendsBudget;
+
+    @Option(
             names = "--start-up",
             paramLabel = "DURATION",
             converter = DurationConverter.class,
@@ -57,6 +62,9 @@ final class SizingPolicyOptions {
         }
         if (!policy.equals(Policy.TWO_WINDOWS.word())) {
             throw usage("--policy: " + policy + " (expected: two-windows or forecast)");
+        }
+        if (spendsBudget) {
+            throw usage("--spend-budget requires --policy forecast");
         }
         if (lossBudget != null || startUp != null) {
             throw usage((lossBudget == null ? "--start-up" : "--loss-budget") + " requires --policy forecast");
@@ -78,7 +86,8 @@ final class SizingPolicyOptions {
         Duration time = Objects.requireNonNullElse(startUp, Behavior.DEFAULT.startUp());
         DurationConverter.check(spec, "--start-up", time, Behavior.START_UP);
         try {
-            return new Forecast(lossBudget == null ? Behavior.DEFAULT.lossBudget() : fraction(lossBudget), time);
+            return new Forecast(
+                    lossBudget == null ? Behavior.DEFAULT.lossBudget() : fraction(lossBudget), spendsBudget, time);
         } catch (IllegalArgumentException _) {
             throw usage("--loss-budget: " + lossBudget + " (expected: a percentage, 0.001..10)");
         }

@@ -159,6 +159,7 @@ public record ScalingConfig(
      * @param ready how long new replicas may take to become ready
      * @param watermarks the watermarks of the two windows, for CPU and requests
      * @param lossBudget the fraction of the load that may find no capacity under {@link Policy#FORECAST}
+     * @param spendsBudget whether {@link Policy#FORECAST} saves capacity until it loses about that much
      * @param startUp the time from a decision until new capacity serves, which {@link Policy#FORECAST} scales ahead by
      * @param resumeAfter how long scaling stays paused after an external change of the size; null for no limit
      */
@@ -172,6 +173,7 @@ public record ScalingConfig(
             Duration ready,
             UtilisationBand watermarks,
             double lossBudget,
+            boolean spendsBudget,
             Duration startUp,
             @Nullable Duration resumeAfter) {
         public static final DurationBounds WINDOW = new DurationBounds(Duration.ofMinutes(1), Duration.ofDays(8));
@@ -195,6 +197,7 @@ public record ScalingConfig(
                 Duration.ofMinutes(5),
                 UtilisationBand.DEFAULT,
                 /* lossBudget= */ 0.001,
+                /* spendsBudget= */ false,
                 Duration.ofMinutes(3),
                 /* resumeAfter= */ null);
     }

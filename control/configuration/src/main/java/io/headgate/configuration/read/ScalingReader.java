@@ -300,6 +300,7 @@ final class ScalingReader {
         }
         if (policy != Policy.FORECAST) {
             section.warn("loss-budget", "has no effect without policy: forecast");
+            section.warn("spend-budget", "has no effect without policy: forecast");
             section.warn("start-up", "has no effect without policy: forecast");
         }
         Duration evaluate = policy == Policy.FORECAST ? Behavior.FORECAST_EVALUATE : otherwise.evaluate();
@@ -313,6 +314,7 @@ final class ScalingReader {
                 section.duration("ready", otherwise.ready(), Behavior.READY),
                 section.read("watermarks", otherwise.watermarks(), value -> value.object(ScalingReader::watermarks)),
                 section.read("loss-budget", otherwise.lossBudget(), value -> fraction(value, "0.001", "10")),
+                section.flag("spend-budget", otherwise.spendsBudget()),
                 section.duration("start-up", otherwise.startUp(), Behavior.START_UP),
                 section.read("resume-after", value -> value.duration(Behavior.RESUME_AFTER)));
     }

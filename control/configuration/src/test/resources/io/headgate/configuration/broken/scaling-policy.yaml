@@ -26,7 +26,7 @@ scaling:
     pool: c
     max-replicas: 5
     replica: { requests: 5 }
-    behavior: { loss-budget: 1%, start-up: 1m }
+    behavior: { loss-budget: 1%, start-up: 1m, spend-budget: true }
   headers:
     pool: d
     max-replicas: 5
@@ -55,6 +55,7 @@ scaling:
 #> 24:78 scaling.budget.behavior.watermarks.high: 101% (expected: a percentage, 1%..100%)
 #> 29:17 scaling.unused.behavior.loss-budget: warning: has no effect without policy: forecast
 #> 29:34 scaling.unused.behavior.start-up: warning: has no effect without policy: forecast
+#> 29:48 scaling.unused.behavior.spend-budget: warning: has no effect without policy: forecast
 #> 37:18 scaling.headers.metrics.headers.Authorization: credentials cannot be written in the configuration. Use token-file, or user and password-file.
 #> 37:43 scaling.headers.metrics.headers.Host: this header is managed by Headgate. Remove it.
 #> 37:52 scaling.headers.metrics.headers.a b: not a header name (expected: up to 128 letters, digits and !#$%&'*+-.^_`|~)

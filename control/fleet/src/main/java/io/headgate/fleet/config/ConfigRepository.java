@@ -41,10 +41,10 @@ public final class ConfigRepository {
 
     /**
      * Nodes report this level. Level 1 has endpoint drains and the system tables that the console reads, level 2 data
-     * stores, level 3 carried files, level 4 staged rollouts, level 5 gradual returns and the load of sites, and level
-     * 6 tracing.
+     * stores, level 3 carried files, level 4 staged rollouts, level 5 gradual returns and the load of sites, level 6
+     * tracing, and level 7 forecasts that spend their budget.
      */
-    public static final int FEATURE_LEVEL = 6;
+    public static final int FEATURE_LEVEL = 7;
 
     /** The first {@link #FEATURE_LEVEL} with gradual returns and the load of sites. */
     public static final int STEERING_LEVEL = 5;

@@ -12,6 +12,7 @@ import io.headgate.configuration.yaml.YamlNode.Member;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,10 +41,8 @@ final class EditChecks {
     /** @throws ConfigRejectedException if a data store is among the written objects, and a node cannot follow it */
     static void checkDataStores(ConfigRepository repository, Set<ConfigObjectId> written) {
         boolean hasDataStore = written.stream().anyMatch(id -> id.kind().equals(ObjectKind.DATA_STORES.key()));
-        List<String> older = hasDataStore ? repository.nodesWithout(NodeCapabilities::readsDataStores) : List.of();
-        if (!older.isEmpty()) {
-            throw new ConfigRejectedException(List.of("data-stores cannot be used while nodes run an earlier release: "
-                    + ProblemCollector.listed(older) + ". Upgrade them first."));
+        if (hasDataStore) {
+            requireOfAllNodes(repository, NodeCapabilities::readsDataStores, "data-stores cannot be used");
         }
     }
 
@@ -60,13 +59,9 @@ final class EditChecks {
 
     /** @throws ConfigRejectedException if a host is written while a route has a canary, and a node cannot read it */
     static void checkCanaries(ConfigRepository repository, Configuration next, Set<ConfigObjectId> written) {
-        List<String> older = !next.canaries().isEmpty()
-                        && written.stream().anyMatch(id -> id.kind().equals("hosts"))
-                ? repository.nodesWithout(NodeCapabilities::readsRollouts)
-                : List.of();
-        if (!older.isEmpty()) {
-            throw new ConfigRejectedException(List.of("canary cannot be set while nodes run an earlier release: "
-                    + ProblemCollector.listed(older) + ". Upgrade them first."));
+        if (!next.canaries().isEmpty()
+                && written.stream().anyMatch(id -> id.kind().equals("hosts"))) {
+            requireOfAllNodes(repository, NodeCapabilities::readsRollouts, "canary cannot be set");
         }
     }
 
@@ -99,18 +94,31 @@ final class EditChecks {
                         && next.hosts().stream()
                                 .flatMap(host -> host.routes().stream())
                                 .anyMatch(route -> route.tracing() != null));
-        List<String> older = isWritten ? repository.nodesWithout(NodeCapabilities::readsTracing) : List.of();
-        if (!older.isEmpty()) {
-            throw new ConfigRejectedException(List.of("tracing cannot be set while nodes run an earlier release: "
-                    + ProblemCollector.listed(older) + ". Upgrade them first."));
+        if (isWritten) {
+            requireOfAllNodes(repository, NodeCapabilities::readsTracing, "tracing cannot be set");
+        }
+    }
+
+    /** @throws ConfigRejectedException if a written entry has {@code spend-budget}, and a node cannot read it */
+    static void checkSpendBudget(ConfigRepository repository, Configuration next, Set<ConfigObjectId> written) {
+        boolean isWritten = next.all(ObjectKind.SCALING).stream()
+                .anyMatch(entry -> entry.behavior().spendsBudget()
+                        && written.contains(new ConfigObjectId(ObjectKind.SCALING.key(), entry.name())));
+        if (isWritten) {
+            requireOfAllNodes(repository, NodeCapabilities::readsSpendingForecasts, "spend-budget cannot be set");
         }
     }
 
     /** @throws ConfigRejectedException if a node cannot read carried files */
     static void checkCarriedFiles(ConfigRepository repository) {
-        List<String> older = repository.nodesWithout(NodeCapabilities::readsCarriedFiles);
+        requireOfAllNodes(repository, NodeCapabilities::readsCarriedFiles, "files cannot be carried");
+    }
+
+    private static void requireOfAllNodes(
+            ConfigRepository repository, Predicate<NodeCapabilities> capability, String refusal) {
+        List<String> older = repository.nodesWithout(capability);
         if (!older.isEmpty()) {
-            throw new ConfigRejectedException(List.of("files cannot be carried while nodes run an earlier release: "
+            throw new ConfigRejectedException(List.of(refusal + " while nodes run an earlier release: "
                     + ProblemCollector.listed(older) + ". Upgrade them first."));
         }
     }

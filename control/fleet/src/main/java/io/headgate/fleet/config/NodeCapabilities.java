@@ -49,6 +49,10 @@ record NodeCapabilities(
         return featureLevel != null && featureLevel >= 6;
     }
 
+    boolean readsSpendingForecasts() {
+        return featureLevel != null && featureLevel >= 7;
+    }
+
     boolean readsCarriedFiles() {
         return featureLevel != null && featureLevel >= 3;
     }

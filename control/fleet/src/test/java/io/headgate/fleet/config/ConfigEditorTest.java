@@ -507,6 +507,20 @@ class ConfigEditorTest {
     }
 
     @Test
+    void aBudgetIsSpentOnlyWhenEveryNodeReadsThatForecast() {
+        apply(FRONT);
+        NodeReport old = NodeReport.builder("old", "id").featureLevel(6).build();
+        store.put(old.key(), old.value());
+        String entry = "scaling: { api: { pool: api, max-replicas: 9, replica: { requests: 9 }, policy: forecast%s } }";
+        String spending = entry.formatted(", behavior: { spend-budget: true }");
+
+        assertThat(apply(entry.formatted("")).after().number()).isEqualTo(2);
+        assertThatThrownBy(() -> apply(spending)).hasMessageContaining("spend-budget cannot be set while nodes run");
+        store.delete(KeyRange.of(old.key()));
+        assertThat(apply(spending).after().number()).isEqualTo(3);
+    }
+
+    @Test
     void noCanaryIsDeclaredWhileANodeWouldRejectIt() {
         apply(FRONT);
         String canary = """

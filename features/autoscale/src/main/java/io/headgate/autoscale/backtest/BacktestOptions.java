@@ -13,17 +13,24 @@ import org.jspecify.annotations.Nullable;
  * @param step the load that one step of size can serve, in the trace's unit; null for a twentieth of the peak demand of
  *     the warm-up
  * @param mostLost the fraction of the load that may find no capacity, at which the policies are compared
+ * @param spendsBudget whether the forecast policy runs with {@code spend-budget: true}
  */
 public record BacktestOptions(
         RecommenderSettings settings,
         Duration startUp,
         Duration warmUp,
         @Nullable Double step,
-        double mostLost) {
+        double mostLost,
+        boolean spendsBudget) {
     private static final Duration LONGEST_WARM_UP = Duration.ofDays(8);
 
-    public static final BacktestOptions DEFAULT =
-            new BacktestOptions(RecommenderSettings.DEFAULT, Duration.ofMinutes(3), Duration.ofHours(30), null, 0.001);
+    public static final BacktestOptions DEFAULT = new BacktestOptions(
+            RecommenderSettings.DEFAULT,
+            Duration.ofMinutes(3),
+            Duration.ofHours(30),
+            null,
+            0.001,
+            /* spendsBudget= */ true);
 
     public BacktestOptions {
         RecommenderSettings.check(

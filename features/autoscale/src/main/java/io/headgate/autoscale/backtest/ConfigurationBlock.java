@@ -24,6 +24,9 @@ final class ConfigurationBlock {
             append(yaml, "watermarks", "{ low: " + low + ", high: " + high + " }");
         } else {
             append(yaml, "loss-budget", percent(forecast.lossBudget()));
+            if (forecast.spendsBudget()) {
+                append(yaml, "spend-budget", "true");
+            }
             append(yaml, "start-up", DurationBounds.format(forecast.startUp()));
         }
         Windows windows = settings.windows();

@@ -19,8 +19,8 @@ final class SettingsGrid {
 
     /** Round numbers from 0.002% to 2%, closest where a backtest with the default of 0.1% usually finds its best. */
     private static final List<Double> LOSS_BUDGETS = List.of(
-            0.00002, 0.00005, 0.0001, 0.00015, 0.0002, 0.00025, 0.0003, 0.0004, 0.0005, 0.0006, 0.0008, 0.001, 0.0015,
-            0.002, 0.003, 0.005, 0.01, 0.02);
+            0.00002, 0.00005, 0.0001, 0.00015, 0.0002, 0.00025, 0.0003, 0.0004, 0.0005, 0.0006, 0.0008, 0.001, 0.0012,
+            0.0015, 0.002, 0.0025, 0.003, 0.004, 0.005, 0.01, 0.02);
 
     private SettingsGrid() {}
 
@@ -32,7 +32,7 @@ final class SettingsGrid {
         return switch (policy) {
             case FORECAST ->
                 LOSS_BUDGETS.stream()
-                        .map(budget -> base.with(new Forecast(budget, options.startUp())))
+                        .map(budget -> base.with(new Forecast(budget, options.spendsBudget(), options.startUp())))
                         .toList();
             case TWO_WINDOWS -> withEachWatermarks(base);
             case ONE_WINDOW -> withEachWatermarks(base.with(small, small));

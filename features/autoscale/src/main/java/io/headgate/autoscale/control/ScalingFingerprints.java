@@ -105,6 +105,7 @@ final class ScalingFingerprints {
                         behavior.watermarks().high(),
                         defaults.watermarks().high())
                 .unlessDefault("lossBudget", behavior.lossBudget(), defaults.lossBudget())
+                .unlessDefault("spendsBudget", behavior.spendsBudget(), defaults.spendsBudget())
                 .unlessDefault("startUp", behavior.startUp(), defaults.startUp())
                 .unlessDefault("resumeAfter", behavior.resumeAfter(), null);
     }

@@ -189,7 +189,8 @@ public record ScalingPlan(
                 RecommenderSettings.DEFAULT.memory(),
                 new RecommenderSettings.Pace(behavior.evaluate(), behavior.coolDown(), Double.POSITIVE_INFINITY),
                 config.policy() == ScalingConfig.Policy.FORECAST
-                        ? new RecommenderSettings.Forecast(behavior.lossBudget(), behavior.startUp())
+                        ? new RecommenderSettings.Forecast(
+                                behavior.lossBudget(), behavior.spendsBudget(), behavior.startUp())
                         : null);
     }
 

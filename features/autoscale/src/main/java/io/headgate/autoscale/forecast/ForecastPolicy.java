@@ -19,10 +19,16 @@ public record ForecastPolicy(double lossBudget) {
      * @param latestLoad the greatest load of the minutes that the forecast has not been given yet; 0 if unknown
      */
     public ForecastProposal propose(LoadForecast forecast, long minute, double latestLoad, CurrentSize current) {
-        boolean isHeld = current.wasIncrease()
-                && Math.abs(minute - current.changedAtMinute()) <= SizingRule.HOLD_MINUTES
-                && !forecast.hasDroppedSince(current.changedAtMinute());
+        long heldMinutes = current.wasIncrease() && !forecast.hasDroppedSince(current.changedAtMinute())
+                ? SizingRule.HOLD_MINUTES - Math.abs(minute - current.changedAtMinute())
+                : -1;
         double load = Math.max(latestLoad, forecast.currentPeak());
-        return new ForecastProposal(forecast.best(this), forecast.outlook(), load, current.size(), isHeld);
+        return new ForecastProposal(
+                forecast.best(this),
+                forecast.outlook(),
+                load,
+                current.size(),
+                heldMinutes,
+                forecast.model().rounding());
     }
 }

@@ -2,6 +2,7 @@ package io.headgate.autoscale.forecast;
 
 import java.math.BigDecimal;
 import java.math.MathContext;
+import java.util.function.DoubleUnaryOperator;
 
 /** The size that a {@link ForecastPolicy} proposes, and its reason. Immutable. */
 public final class ForecastProposal {
@@ -11,14 +12,22 @@ public final class ForecastProposal {
     private final LoadOutlook outlook;
     private final double load;
     private final double before;
+    private final DoubleUnaryOperator rounding;
     private final double size;
 
-    ForecastProposal(RuleChoice choice, LoadOutlook outlook, double load, double before, boolean isHeld) {
+    ForecastProposal(
+            RuleChoice choice,
+            LoadOutlook outlook,
+            double load,
+            double before,
+            long heldMinutes,
+            DoubleUnaryOperator rounding) {
         this.choice = choice;
         this.outlook = outlook;
         this.load = load;
         this.before = before;
-        size = choice.rule().next(outlook, load, before, /* mayDecrease= */ !isHeld);
+        this.rounding = rounding;
+        size = choice.rule().next(outlook, load, before, heldMinutes, rounding);
     }
 
     /** Returns the current size for no change. The caller rounds any other size up to one that is allowed. */
@@ -30,20 +39,22 @@ public final class ForecastProposal {
     public String explanation() {
         SizingRule rule = choice.rule();
         return decidingFact(rule) + ", and the best rule for a loss budget of " + percent(choice.lossBudget()) + " is "
-                + rule.estimator().description() + " plus " + percent(rule.headroom() - 1)
+                + rule.estimator().description() + (rule.headroom() < 1 ? " minus " : " plus ")
+                + percent(Math.abs(rule.headroom() - 1))
                 + ", which would have lost " + percent(choice.loss());
     }
 
     private String decidingFact(SizingRule rule) {
-        if (size == before && rule.next(outlook, load, before, /* mayDecrease= */ true) < before) {
+        if (size == before && rule.next(outlook, load, before, /* heldMinutes= */ -1, rounding) < before) {
             return "the last increase was less than " + SizingRule.HOLD_MINUTES / 60 + " hours ago";
         }
         double required = rule.required(outlook, load);
-        if (size <= before && outlook.lastPeak() > Math.max(required, outlook.comingPeak())) {
+        double expected = rule.style().expectedPeak(outlook);
+        if (size <= before && rule.style().floor(outlook) > Math.max(required, expected)) {
             return "the load reached " + shown(outlook.lastPeak()) + " in the last two hours";
         }
-        if (outlook.comingPeak() > required) {
-            return "the load usually reaches " + shown(outlook.comingPeak()) + " in the next hours";
+        if (expected > required && (size <= before || rule.style().scalesAhead())) {
+            return "the load usually reaches " + shown(expected) + " in the next hours";
         }
         double estimate = outlook.estimate(rule.estimator(), load);
         return required > rule.headroom() * estimate

@@ -1,12 +1,11 @@
 package io.headgate.autoscale.forecast;
 
 import static io.headgate.autoscale.forecast.LoadHistory.HOUR;
-import static io.headgate.autoscale.forecast.LoadHistory.WEEK;
 
 import java.nio.ByteBuffer;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
@@ -18,39 +17,17 @@ import java.util.zip.CRC32C;
 public final class LoadForecast {
     private static final int DAY_MINUTES = 24 * 60;
 
-    /** Rules have too little history before this, so their results are discarded. */
-    private static final int UNSCORED_MINUTES = 6 * 60;
-
-    /** Halves the weight of a slot's results each week. */
-    private static final double DECAY = Math.pow(0.5, 1.0 / WEEK);
-
-    /**
-     * The price of exceeding the budget: a rule that loses twice the budget counts as if it had paid for this fraction
-     * of the load in addition. With a hard limit, one burst that nothing could predict would multiply the size.
-     */
-    private static final double OVERRUN_PRICE = 0.2;
-
     /** Keeps every sum finite. No target has this many replicas. */
     private static final double MAX_LOAD = 1e18;
 
-    /** Changes with the layout of {@link #toBytes} and with {@link SizingRule#ALL}. */
-    private static final byte VERSION = 1;
+    /** The stored bytes apart from the ensemble's. */
+    private static final int COMMON_BYTES =
+            Byte.BYTES + SlotLoads.BYTES + LoadHistory.BYTES + Long.BYTES + Integer.BYTES;
 
-    private static final int BYTES = Byte.BYTES
-            + Double.BYTES
-            + Long.BYTES
-            + SlotLoads.BYTES
-            + LoadHistory.BYTES
-            + SizingRule.ALL.size() * RuleReplay.BYTES
-            + Integer.BYTES;
-
-    private final int startUpMinutes;
+    private final ForecastModel model;
     private final SlotLoads current = new SlotLoads();
     private final LoadHistory history = new LoadHistory();
-    private final List<RuleReplay> replays;
-
-    /** The sum of the replayed load, decayed like the replays' sums. */
-    private double totalLoad;
+    private RuleEnsemble ensemble;
 
     /** The minute at which the last {@link LevelDrop} was detected. */
     private long droppedAtMinute = Long.MIN_VALUE;
@@ -61,13 +38,10 @@ public final class LoadForecast {
     /** The results of {@link #best} for the current slot. */
     private final Map<ForecastPolicy, RuleChoice> choices = new HashMap<>();
 
-    /** @param startUpMinutes the time from a decision until new capacity serves */
-    public LoadForecast(int startUpMinutes) {
-        this.startUpMinutes = startUpMinutes;
-        replays = SizingRule.ALL.stream()
-                .map(rule -> new RuleReplay(rule, startUpMinutes))
-                .toList();
-        outlook = LoadOutlook.of(history, /* slot= */ 0, startUpMinutes);
+    public LoadForecast(ForecastModel model) {
+        this.model = model;
+        ensemble = new RuleEnsemble(model);
+        outlook = LoadOutlook.of(history, /* slot= */ 0, model.startUpMinutes());
     }
 
     /**
@@ -97,9 +71,9 @@ public final class LoadForecast {
         history.advanceTo(slot);
         if (slot % HOUR == 0 && LevelDrop.rescale(history, slot)) {
             droppedAtMinute = minute;
-            replays.forEach(RuleReplay::endHold);
+            ensemble.endHolds();
         }
-        outlook = LoadOutlook.of(history, slot, startUpMinutes);
+        outlook = LoadOutlook.of(history, slot, model.startUpMinutes());
         choices.clear();
     }
 
@@ -108,20 +82,18 @@ public final class LoadForecast {
         history.advanceTo(slot + 1);
         for (int i = 0; i < current.count(); i++) {
             history.add(slot, current.load(i));
-            totalLoad += current.load(i);
         }
-        double decay = outlook.knownMinutes() < UNSCORED_MINUTES ? 0 : DECAY;
-        totalLoad *= decay;
-        for (RuleReplay replay : replays) {
-            replay.play(current, outlook);
-            replay.decay(decay);
-        }
+        ensemble.learn(current, outlook);
         current.clear();
     }
 
     /** Returns whether the last week has a day's worth of data, of which some is from the last day. */
     public boolean isReady(long minute) {
         return outlook.knownMinutes() >= DAY_MINUTES && Math.abs(minute - current.lastMinute()) < DAY_MINUTES;
+    }
+
+    ForecastModel model() {
+        return model;
     }
 
     LoadOutlook outlook() {
@@ -137,77 +109,67 @@ public final class LoadForecast {
         return droppedAtMinute > minute;
     }
 
-    /** Returns the rule that has paid least, including the price of any loss beyond the policy's budget. */
+    /** Returns the best rule for the policy's budget. */
     RuleChoice best(ForecastPolicy policy) {
         RuleChoice choice = choices.get(policy);
         if (choice == null) {
-            choice = choose(policy.lossBudget());
+            choice = ensemble.choose(policy.lossBudget());
             choices.put(policy, choice);
         }
         return choice;
     }
 
-    private RuleChoice choose(double lossBudget) {
-        double allowedLoss = lossBudget * totalLoad;
-        double lossPrice = OVERRUN_PRICE / lossBudget;
-        RuleReplay best = replays.getFirst();
-        double leastCost = Double.POSITIVE_INFINITY;
-        for (RuleReplay replay : replays) {
-            double cost = replay.paid() + lossPrice * Math.max(0, replay.lost() - allowedLoss);
-            if (cost < leastCost) {
-                best = replay;
-                leastCost = cost;
-            }
-        }
-        return new RuleChoice(best.rule(), totalLoad > 0 ? best.lost() / totalLoad : 0, lossBudget);
-    }
-
     /**
-     * Returns the whole state, about 11 KiB: a version, the fields in their order, and a CRC-32C of all that. Numbers
-     * are big-endian.
+     * Returns the whole state, 11 to 13 KiB: the version of the rule set, the fields in their order, and a CRC-32C of
+     * all that. Numbers are big-endian.
      */
     public byte[] toBytes() {
-        ByteBuffer out = ByteBuffer.allocate(BYTES).put(VERSION);
+        ByteBuffer out = ByteBuffer.allocate(COMMON_BYTES + ensemble.bytes())
+                .put(model.rules().version());
         current.write(out);
         history.write(out);
-        replays.forEach(replay -> replay.write(out));
-        out.putDouble(totalLoad).putLong(droppedAtMinute);
+        ensemble.write(out);
+        out.putLong(droppedAtMinute);
         return out.putInt(checksum(out.array())).array();
     }
 
     /**
-     * Restores a forecast. With the same start-up time, it continues as if it had not stopped.
+     * Restores a forecast. With the same model, it continues as if it had not stopped. If it was stored with other
+     * rules, the model's rules are replayed on the stored history.
      *
-     * @throws IllegalArgumentException if the bytes are damaged or of another version
+     * @throws IllegalArgumentException if the bytes are damaged or of an unknown version
      */
-    public static LoadForecast fromBytes(int startUpMinutes, byte[] bytes) {
+    public static LoadForecast fromBytes(ForecastModel model, byte[] bytes) {
+        RuleSet storedRules = Stream.of(model.rules(), RuleSet.CAUTIOUS, RuleSet.SPENDING)
+                .filter(rules -> bytes.length > 0 && bytes[0] == rules.version())
+                .findFirst()
+                .orElse(model.rules());
+        var stored = new RuleEnsemble(new ForecastModel(storedRules, model.startUpMinutes(), model.rounding()));
         ByteBuffer in = ByteBuffer.wrap(bytes);
-        if (bytes.length != BYTES || in.get() != VERSION) {
+        if (bytes.length != COMMON_BYTES + stored.bytes() || in.get() != storedRules.version()) {
             throw new IllegalArgumentException(
-                    "unknown format of " + bytes.length + " bytes (expected: version " + VERSION + ")");
+                    "unknown format of " + bytes.length + " bytes (expected: version 1 or 2)");
         }
-        if (in.getInt(BYTES - Integer.BYTES) != checksum(bytes)) {
+        if (in.getInt(bytes.length - Integer.BYTES) != checksum(bytes)) {
             throw new IllegalArgumentException("the checksum does not match");
         }
-        var forecast = new LoadForecast(startUpMinutes);
-        forecast.read(in);
-        return forecast;
-    }
-
-    private void read(ByteBuffer in) {
-        current.read(in);
-        history.read(in);
-        replays.forEach(replay -> replay.read(in));
-        totalLoad = in.getDouble();
-        droppedAtMinute = in.getLong();
-        if (current.count() > 0) {
-            outlook = LoadOutlook.of(history, LoadHistory.slotOf(current.lastMinute()), startUpMinutes);
+        var forecast = new LoadForecast(model);
+        forecast.current.read(in);
+        forecast.history.read(in);
+        stored.read(in);
+        forecast.droppedAtMinute = in.getLong();
+        if (forecast.current.count() > 0) {
+            long slot = LoadHistory.slotOf(forecast.current.lastMinute());
+            forecast.outlook = LoadOutlook.of(forecast.history, slot, model.startUpMinutes());
+            forecast.ensemble =
+                    storedRules == model.rules() ? stored : RuleEnsemble.trainedOn(forecast.history, slot, model);
         }
+        return forecast;
     }
 
     private static int checksum(byte[] bytes) {
         var crc = new CRC32C();
-        crc.update(bytes, 0, BYTES - Integer.BYTES);
+        crc.update(bytes, 0, bytes.length - Integer.BYTES);
         return (int) crc.getValue();
     }
 }

@@ -12,6 +12,8 @@ import java.util.Arrays;
  *
  * @param comingPeak the peak of the next six hours on a median day
  * @param lastPeak the peak of the last two hours
+ * @param sixHourTrend the peak of the next six hours, if the load changes by the same factor as on a median day
+ * @param threeHourTrend the same for three hours
  * @param knownMinutes of the last week
  */
 record LoadOutlook(
@@ -22,6 +24,8 @@ record LoadOutlook(
         double weekPeak,
         double comingPeak,
         double lastPeak,
+        double sixHourTrend,
+        double threeHourTrend,
         int knownMinutes) {
     private static final int DAYS = WEEK / DAY;
     private static final int HALF_HOUR = HOUR / 2;
@@ -45,6 +49,8 @@ record LoadOutlook(
                 history.peak(slot - WEEK - LATE_PEAK, slot),
                 coming[coming.length / 2],
                 history.peak(slot - 2 * HOUR, slot),
+                trend(history, slot - 2 * HOUR, slot, servingSlot - 1 + 6 * HOUR),
+                trend(history, slot - HOUR, slot, servingSlot - 1 + 3 * HOUR),
                 history.knownMinutes(slot - WEEK, slot));
     }
 
@@ -61,6 +67,24 @@ record LoadOutlook(
         return Arrays.copyOf(peaks, Math.max(1, count));
     }
 
+    /**
+     * Returns the mean before {@code slot}, times the median ratio of the peak after it to that mean on earlier days; 0
+     * without such a day. Unlike their peaks, the ratio still holds on a quiet weekend or after growth.
+     */
+    private static double trend(LoadHistory history, long from, long slot, long to) {
+        double[] ratios = new double[DAYS];
+        int count = 0;
+        for (int back = DAY; back <= WEEK; back += DAY) {
+            double before = history.mean(from - back, slot - back);
+            double after = history.peak(slot - back, to - back);
+            if (before > 0 && (after > 0 || history.knownMinutes(slot - back, to - back) > 0)) {
+                ratios[count++] = after / before;
+            }
+        }
+        Arrays.sort(ratios, 0, count);
+        return count == 0 ? 0 : ratios[(count - 1) / 2] * history.mean(from, slot);
+    }
+
     /** @param load the peak since the start of the slot */
     double estimate(LoadEstimator estimator, double load) {
         return switch (estimator) {
@@ -70,10 +94,5 @@ record LoadOutlook(
             case DAY_PEAK -> Math.max(dayPeak, load);
             case WEEK_PEAK -> Math.max(weekPeak, load);
         };
-    }
-
-    /** Returns the load below which no rule scales down, because it would soon have to scale up again. */
-    double floor() {
-        return Math.max(comingPeak, lastPeak);
     }
 }

@@ -1,17 +1,20 @@
 package io.headgate.autoscale.forecast;
 
 import java.nio.ByteBuffer;
+import java.util.function.DoubleUnaryOperator;
 
 /**
- * Simulates a target that follows one {@link SizingRule}, and sums what it pays for and the load that it cannot serve.
- * New capacity is paid for at once and serves after the start-up time. Only one increase starts at a time, which
- * overstates the loss during a steep rise. Confined to its owner.
+ * Simulates a target that follows one {@link SizingRule}, and sums what it pays for, the load that it cannot serve
+ * and its reversals. New capacity is paid for at once and serves after the start-up time. Only one increase starts at a
+ * time, which overstates the loss during a steep rise. Confined to its owner.
  */
 final class RuleReplay {
     static final int BYTES = 5 * Double.BYTES + 2 * Long.BYTES;
+    static final int REVERSAL_BYTES = Long.BYTES + Byte.BYTES + Double.BYTES;
 
     private final SizingRule rule;
     private final int startUpMinutes;
+    private final DoubleUnaryOperator rounding;
 
     // Invariant: serving <= starting <= size. An increase is starting while serving < starting.
     private double size;
@@ -20,12 +23,16 @@ final class RuleReplay {
     private long servesAtMinute;
 
     private long heldUntilMinute;
+    private long changedAtMinute;
+    private boolean wasIncrease;
     private double paid;
     private double lost;
+    private double reversals;
 
-    RuleReplay(SizingRule rule, int startUpMinutes) {
+    RuleReplay(SizingRule rule, ForecastModel model) {
         this.rule = rule;
-        this.startUpMinutes = startUpMinutes;
+        startUpMinutes = model.startUpMinutes();
+        rounding = model.rounding();
     }
 
     /** Replays the minutes of a slot, with the outlook that was known at its start. */
@@ -34,31 +41,55 @@ final class RuleReplay {
             paid += size * slot.count();
             return;
         }
-        double peak = 0;
+        double peak = Double.NEGATIVE_INFINITY;
+        boolean wasHeld = false;
         for (int i = 0; i < slot.count(); i++) {
-            peak = Math.max(peak, slot.load(i));
-            resize(rule.next(outlook, peak, size, slot.minute(i) > heldUntilMinute), slot.minute(i));
+            long minute = slot.minute(i);
+            double load = slot.load(i);
+            // Only a new peak or the end of the hold can change the rule's decision.
+            if (load > peak || (wasHeld && minute > heldUntilMinute)) {
+                peak = Math.max(peak, load);
+                resize(rule.next(outlook, peak, size, heldUntilMinute - minute, rounding), minute);
+                wasHeld = minute <= heldUntilMinute;
+            }
+            if (serving != size) {
+                startCapacity(minute);
+            }
             paid += size;
-            lost += Math.max(0, slot.load(i) - serving);
+            if (load > serving) {
+                lost += load - serving;
+            }
         }
     }
 
     /** Returns whether the size neither changes nor is exceeded in the slot. That is so in most. */
     private boolean isQuiet(SlotLoads slot, LoadOutlook outlook) {
-        boolean mayDecrease = slot.lastMinute() > heldUntilMinute;
+        // A decrease is likeliest after the hold, and otherwise at the start, when ending the hold saves most.
+        long heldMinutes = slot.lastMinute() > heldUntilMinute ? -1 : heldUntilMinute - slot.minute(0);
         return serving == size
+                && slot.peak() <= size
                 && rule.required(outlook, slot.peak()) <= size
-                && rule.next(outlook, slot.load(0), size, mayDecrease) == size;
+                && rule.next(outlook, slot.load(0), size, heldMinutes, rounding) == size;
     }
 
     private void resize(double next, long minute) {
-        if (next > size) {
-            heldUntilMinute = minute + SizingRule.HOLD_MINUTES;
+        if (next == size) {
+            return;
         }
+        boolean isIncrease = next > size;
+        if (isIncrease != wasIncrease && minute - changedAtMinute <= SizingRule.HOLD_MINUTES) {
+            reversals++;
+        }
+        changedAtMinute = minute;
+        wasIncrease = isIncrease;
+        heldUntilMinute = isIncrease ? minute + SizingRule.HOLD_MINUTES : 0;
         size = next;
         starting = Math.min(starting, size);
         serving = Math.min(serving, size);
-        if (serving == starting && starting < size) {
+    }
+
+    private void startCapacity(long minute) {
+        if (serving == starting) {
             starting = size;
             servesAtMinute = minute + startUpMinutes;
         }
@@ -76,6 +107,7 @@ final class RuleReplay {
     void decay(double factor) {
         paid *= factor;
         lost *= factor;
+        reversals *= factor;
     }
 
     SizingRule rule() {
@@ -88,6 +120,10 @@ final class RuleReplay {
 
     double lost() {
         return lost;
+    }
+
+    double reversals() {
+        return reversals;
     }
 
     void write(ByteBuffer out) {
@@ -103,5 +139,15 @@ final class RuleReplay {
         heldUntilMinute = in.getLong();
         paid = in.getDouble();
         lost = in.getDouble();
+    }
+
+    void writeReversals(ByteBuffer out) {
+        out.putLong(changedAtMinute).put((byte) (wasIncrease ? 1 : 0)).putDouble(reversals);
+    }
+
+    void readReversals(ByteBuffer in) {
+        changedAtMinute = in.getLong();
+        wasIncrease = in.get() != 0;
+        reversals = in.getDouble();
     }
 }

@@ -1,6 +1,8 @@
 package io.headgate.autoscale.recommend;
 
+import io.headgate.autoscale.forecast.ForecastModel;
 import io.headgate.autoscale.forecast.LoadForecast;
+import io.headgate.autoscale.forecast.RuleSet;
 import io.headgate.autoscale.recommend.RecommenderInput.Usage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,7 +63,17 @@ public final class DemandHistory {
         small = new DemandWindow(resources, Minutes.in(settings.windows().small()));
         large = new DemandWindow(resources, Minutes.in(settings.windows().large()));
         RecommenderSettings.Forecast forecast = settings.forecast();
-        learner = forecast == null ? null : new ForecastLearner(Minutes.in(forecast.startUp()), snapshot);
+        learner = forecast == null ? null : new ForecastLearner(model(target, forecast), snapshot);
+    }
+
+    private static ForecastModel model(ScalingTarget target, RecommenderSettings.Forecast forecast) {
+        RuleSet spending =
+                target.unit().containsKey(ScalingResource.CPU) ? RuleSet.SPENDING_BELOW_LIMIT : RuleSet.SPENDING;
+        // The model has no maximum size, because no rule could avoid the loss above it.
+        return new ForecastModel(
+                forecast.spendsBudget() ? spending : RuleSet.CAUTIOUS,
+                Minutes.in(forecast.startUp()),
+                units -> Math.max(units, target.sizes().atLeast(Math.max(units, target.least()))));
     }
 
     /** Sets the current minute, and settles the minutes for which no more samples can arrive. */
@@ -121,6 +133,23 @@ public final class DemandHistory {
                 dropCaches();
             }
         }
+    }
+
+    /**
+     * Counts rejected requests as load for the forecast. A concurrency limit keeps the measured load at the size, so a
+     * rule that accepts some loss would otherwise never see it.
+     *
+     * @param demand the load including those requests, in units of size
+     */
+    void addRejectedDemand(double demand) {
+        if (learner != null && holdReason == null) {
+            learner.addRejectedDemand(minute, demand);
+        }
+    }
+
+    /** Returns the greatest such demand of the minutes that are not settled; 0 for none. */
+    double latestRejectedDemand() {
+        return learner == null ? 0 : learner.rejectedDemandSince(minute - latenessMinutes);
     }
 
     private void dropCaches() {

@@ -1,11 +1,14 @@
 package io.headgate.autoscale.recommend;
 
+import io.headgate.autoscale.forecast.ForecastModel;
 import io.headgate.autoscale.forecast.LoadForecast;
 import java.util.ArrayDeque;
 import java.util.Base64;
 import java.util.Deque;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,14 +23,17 @@ final class ForecastLearner {
     private final LoadForecast forecast;
     private final Deque<DemandPeak> journal = new ArrayDeque<>();
 
+    /** The demand that rejected requests revealed, by minute. It is not stored until its minute is in the journal. */
+    private final NavigableMap<Long, Double> rejectedDemand = new TreeMap<>();
+
     /** The last minute that the forecast was given; only increases. */
     private long lastMinute;
 
     /** @throws IllegalArgumentException if the snapshot is damaged */
-    ForecastLearner(int startUpMinutes, @Nullable ForecastSnapshot snapshot) {
+    ForecastLearner(ForecastModel model, @Nullable ForecastSnapshot snapshot) {
         forecast = snapshot == null
-                ? new LoadForecast(startUpMinutes)
-                : LoadForecast.fromBytes(startUpMinutes, Base64.getDecoder().decode(snapshot.base64()));
+                ? new LoadForecast(model)
+                : LoadForecast.fromBytes(model, Base64.getDecoder().decode(snapshot.base64()));
         lastMinute = snapshot == null ? Long.MIN_VALUE : snapshot.lastMinute();
     }
 
@@ -36,16 +42,31 @@ final class ForecastLearner {
     }
 
     /** Adds the load of a minute, unless the forecast already has that minute or a later one. */
-    void add(long minute, double load) {
+    void add(long minute, double measured) {
         if (minute <= lastMinute) {
             return;
         }
+        double load =
+                rejectedDemand.isEmpty() ? measured : Math.max(measured, rejectedDemand.getOrDefault(minute, 0.0));
         forecast.add(minute, load);
         lastMinute = minute;
         if (journal.size() == JOURNAL_MINUTES) {
             journal.removeFirst();
         }
         journal.addLast(new DemandPeak(load, minute * Minutes.MILLIS));
+    }
+
+    /** Raises the load of the current minute to the demand that rejected requests revealed. */
+    void addRejectedDemand(long minute, double demand) {
+        rejectedDemand.merge(minute, demand, Math::max);
+        rejectedDemand.headMap(minute - JOURNAL_MINUTES).clear();
+    }
+
+    /** Returns the greatest such demand from a minute on; 0 for none. */
+    double rejectedDemandSince(long minute) {
+        return rejectedDemand.isEmpty()
+                ? 0
+                : rejectedDemand.tailMap(minute).values().stream().reduce(0.0, Math::max);
     }
 
     /** Returns the last loads, oldest first. */

@@ -116,7 +116,11 @@ public final class Recommender {
                 if (!requests.isShort()) {
                     return false;
                 }
-                decider.onShortage(requests.demand(history.latestLoad()), nowMillis);
+                double demand = requests.demand(history.latestLoad());
+                if (requests.refused() > 0) {
+                    decider.onRejections(demand, nowMillis);
+                }
+                decider.onShortage(demand, nowMillis);
             }
             case RecommenderInput.Kill _ -> decider.onKill(nowMillis);
             case RecommenderInput.Manual manual -> decider.override(manual, nowMillis);

@@ -50,9 +50,10 @@ public record RecommenderSettings(
      * The tuning of the forecast policy.
      *
      * @param lossBudget the fraction of the load that may find no capacity, from 0.00001 to 0.1
+     * @param spendsBudget whether to save capacity until about that much is lost
      * @param startUp the time from a decision until new capacity serves; rounded up to whole minutes
      */
-    public record Forecast(double lossBudget, Duration startUp) {
+    public record Forecast(double lossBudget, boolean spendsBudget, Duration startUp) {
         public static final Duration LONGEST_START_UP = Duration.ofHours(6);
 
         public Forecast {

@@ -211,10 +211,8 @@ public final class SizeDecider {
         double load = history.latestLoad();
         boolean trustsEstimate = !isCoolingDown(nowMillis);
         if (usesForecast()) {
-            double full = Math.max(load, size);
-            double estimate = Double.isInfinite(demand) ? full : Math.min(demand, MAX_ESTIMATE_FACTOR * full);
-            double proposed =
-                    forecast(trustsEstimate ? Math.max(load, estimate) : load).size();
+            double proposed = forecast(trustsEstimate ? Math.max(load, limited(demand)) : load)
+                    .size();
             return decide(Cause.SHORTAGE, Math.max(size, proposed), null);
         }
         double used = Math.max(size, fit(settings.load().wanted(load, size)));
@@ -224,6 +222,19 @@ public final class SizeDecider {
             windows.retainForLoad(decided);
         }
         return decided;
+    }
+
+    /** Lets a forecast that spends its budget learn the demand of rejected requests, as in {@link #onShortage}. */
+    void onRejections(double demand, long nowMillis) {
+        RecommenderSettings.Forecast forecast = settings.forecast();
+        if (forecast != null && forecast.spendsBudget() && !isCoolingDown(nowMillis)) {
+            history.addRejectedDemand(limited(demand));
+        }
+    }
+
+    private double limited(double estimatedDemand) {
+        double full = Math.max(history.latestLoad(), size);
+        return Double.isInfinite(estimatedDemand) ? full : Math.min(estimatedDemand, MAX_ESTIMATE_FACTOR * full);
     }
 
     /** Reacts to a replica that ran out of memory. Where replicas share the load, one more relieves the others. */
@@ -266,7 +277,8 @@ public final class SizeDecider {
         }
         forecastInput = latestLoad;
         var current = new CurrentSize(size, Minutes.at(changedAtMillis), wasRaisedForLoad);
-        return forecastPolicy.propose(learned, history.minute(), latestLoad, current);
+        return forecastPolicy.propose(
+                learned, history.minute(), Math.max(latestLoad, history.latestRejectedDemand()), current);
     }
 
     private double decideUnlessBlocked(Cause by, double proposed, long nowMillis) {

@@ -43,7 +43,8 @@ final class BacktestTest {
             Duration.ofSeconds(90),
             Duration.ofHours(30),
             null,
-            0.001);
+            0.001,
+            /* spendsBudget= */ true);
 
     @TempDir
     private Path folder;
@@ -120,7 +121,12 @@ final class BacktestTest {
         IntToDoubleFunction step = minute -> minute < 2.5 * DAY ? 10 : 40;
         for (int minutes : new int[] {0, 7, 60}) {
             var options = new BacktestOptions(
-                    RecommenderSettings.DEFAULT, Duration.ofMinutes(minutes), Duration.ofHours(30), 1.0, 0.5);
+                    RecommenderSettings.DEFAULT,
+                    Duration.ofMinutes(minutes),
+                    Duration.ofHours(30),
+                    1.0,
+                    0.5,
+                    /* spendsBudget= */ true);
             Outcome hpa = replay(options, 4, step).all().stream()
                     .filter(outcome -> outcome.setting().equals("target 50%"))
                     .findFirst()
@@ -179,8 +185,13 @@ final class BacktestTest {
     /** The median hides a burst of three minutes from the windows, but not from the trigger. */
     @Test
     void aShortageScalesUpWithoutWaitingForTheMedian() throws IOException {
-        var options =
-                new BacktestOptions(RecommenderSettings.DEFAULT, Duration.ofMinutes(1), Duration.ofHours(30), 1.0, 0.5);
+        var options = new BacktestOptions(
+                RecommenderSettings.DEFAULT,
+                Duration.ofMinutes(1),
+                Duration.ofHours(30),
+                1.0,
+                0.5,
+                /* spendsBudget= */ true);
         BacktestReport report = replay(options, 2, minute -> minute >= 2_001 && minute < 2_004 ? 100 : 10);
 
         assertThat(of(report.all(), PolicyKind.TWO_WINDOWS).shortPercent() / 100 * 18 * 60)
@@ -224,7 +235,12 @@ final class BacktestTest {
         int startUp = tc.draw(integers(1, 7), "start-up minutes");
         int index = tc.draw(integers(0, 17), "setting");
         var options = new BacktestOptions(
-                OTHER_WINDOWS.settings(), Duration.ofMinutes(startUp), Duration.ofHours(1), 1.0, 0.001);
+                OTHER_WINDOWS.settings(),
+                Duration.ofMinutes(startUp),
+                Duration.ofHours(1),
+                1.0,
+                0.001,
+                /* spendsBudget= */ true);
         double[] loads = new double[3 * DAY];
         Arrays.setAll(loads, minute -> {
             int used = quarters.get(minute / 30 % quarters.size());

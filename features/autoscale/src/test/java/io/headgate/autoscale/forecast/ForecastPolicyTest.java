@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.function.IntToDoubleFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ForecastPolicyTest {
@@ -34,16 +35,7 @@ final class ForecastPolicyTest {
 
         assertThat(run.costSince(2 * DAY)).as("a fixed size costs 1.67").isLessThan(1.45);
         assertThat(run.lossSince(2 * DAY)).isLessThanOrEqualTo(BUDGET);
-        List<Change> changes = run.changes().stream()
-                .filter(change -> change.minute() > 2 * DAY)
-                .toList();
-        for (int i = 1; i < changes.size(); i++) {
-            Change before = changes.get(i - 1);
-            Change after = changes.get(i);
-            if (before.to() > before.from() != after.to() > after.from()) {
-                assertThat(after.minute() - before.minute()).isGreaterThan(6 * HOUR);
-            }
-        }
+        assertThat(run.reversalsSince(2 * DAY)).isZero();
     }
 
     @Test
@@ -93,9 +85,10 @@ final class ForecastPolicyTest {
         assertThat(runs.getLast().lossSince(3 * DAY)).isLessThan(runs.getFirst().lossSince(3 * DAY) / 2);
     }
 
-    @Test
-    void usageThatIsCappedByTheSizeMakesItGrow() {
-        var run = new ForecastRun(BUDGET).run(2 * DAY, _ -> 50);
+    @ParameterizedTest
+    @EnumSource(names = {"CAUTIOUS", "SPENDING_BELOW_LIMIT"})
+    void usageThatIsCappedByTheSizeMakesItGrow(RuleSet rules) {
+        var run = new ForecastRun(rules, 0.02).run(2 * DAY, _ -> 50);
 
         run.run(HOUR, _ -> Math.min(80, 0.99 * run.size()));
 
@@ -106,7 +99,8 @@ final class ForecastPolicyTest {
     void capacityIsReturnedWithinSixHoursAfterAFlatLoadHalves(TestCase tc) {
         double noise = tc.draw(doubles(0, 0.3), "noise");
         var random = new Random(tc.draw(integers(0, 1_000), "seed"));
-        var run = new ForecastRun(tc.draw(sampledFrom(0.01, 0.001, 0.00005), "budget"));
+        var run = new ForecastRun(
+                tc.draw(sampledFrom(RuleSet.values()), "rules"), tc.draw(sampledFrom(0.01, 0.001, 0.00005), "budget"));
         run.run(tc.draw(integers(DAY + HOUR, 9 * DAY), "minutes"), noisy(80, noise, random));
         double before = run.size();
 

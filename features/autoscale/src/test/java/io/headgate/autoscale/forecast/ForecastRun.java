@@ -20,11 +20,20 @@ final class ForecastRun {
     private final List<Double> loads = new ArrayList<>();
     private final List<Change> changes = new ArrayList<>();
 
-    private LoadForecast forecast = new LoadForecast(START_UP_MINUTES);
+    private LoadForecast forecast;
     private CurrentSize current = new CurrentSize(100, /* changedAtMinute= */ 0, /* wasIncrease= */ false);
 
     ForecastRun(double lossBudget) {
+        this(RuleSet.CAUTIOUS, lossBudget);
+    }
+
+    ForecastRun(RuleSet rules, double lossBudget) {
         policy = new ForecastPolicy(lossBudget);
+        forecast = new LoadForecast(model(rules));
+    }
+
+    static ForecastModel model(RuleSet rules) {
+        return new ForecastModel(rules, START_UP_MINUTES, units -> Math.max(1, Math.ceil(units)));
     }
 
     /** Continues for some minutes. A load of NaN is unknown. */
@@ -56,7 +65,16 @@ final class ForecastRun {
     }
 
     void restart() {
-        forecast = LoadForecast.fromBytes(START_UP_MINUTES, forecast.toBytes());
+        restartWith(forecast.model().rules());
+    }
+
+    ForecastRun restartWith(RuleSet rules) {
+        forecast = LoadForecast.fromBytes(model(rules), forecast.toBytes());
+        return this;
+    }
+
+    void restoreFrom(byte[] stored) {
+        forecast = LoadForecast.fromBytes(forecast.model(), stored);
     }
 
     int now() {
@@ -83,6 +101,20 @@ final class ForecastRun {
     /** Returns the fraction of the load since a minute that found no capacity. */
     double lossSince(int from) {
         return sum(from, minute -> Math.max(0, loads.get(minute) - serving(minute))) / sum(from, loads::get);
+    }
+
+    /** Returns the changes per day since a minute that undid the previous one within six hours. */
+    double reversalsSince(int from) {
+        int reversals = 0;
+        for (int i = 1; i < changes.size(); i++) {
+            Change before = changes.get(i - 1);
+            Change after = changes.get(i);
+            boolean turns = before.to() > before.from() != after.to() > after.from();
+            if (after.minute() >= from && turns && after.minute() - before.minute() <= 6 * HOUR) {
+                reversals++;
+            }
+        }
+        return (double) reversals * DAY / (now() - from);
     }
 
     private double serving(int minute) {

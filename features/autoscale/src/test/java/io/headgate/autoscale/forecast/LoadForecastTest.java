@@ -3,17 +3,23 @@ package io.headgate.autoscale.forecast;
 import static io.headgate.autoscale.forecast.ForecastRun.DAY;
 import static io.headgate.autoscale.forecast.ForecastRun.FIRST_MINUTE;
 import static io.headgate.autoscale.forecast.ForecastRun.HOUR;
-import static io.headgate.autoscale.forecast.ForecastRun.START_UP_MINUTES;
 import static io.headgate.property.Generators.integers;
 import static io.headgate.property.Generators.lists;
+import static io.headgate.property.Generators.sampledFrom;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.IntToDoubleFunction;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 final class LoadForecastTest {
     /** Has a daily pattern, bursts, gaps and a drop. */
@@ -45,17 +51,33 @@ final class LoadForecastTest {
     @HegelTest(testCases = 20)
     void aRestoredForecastDecidesLikeOneThatNeverStopped(TestCase tc) {
         List<Integer> spans = tc.draw(lists(integers(0, DAY)).maxSize(12), "minutes between restarts");
-        var restarted = new ForecastRun(0.001);
+        RuleSet rules = tc.draw(sampledFrom(RuleSet.values()), "rules");
+        var restarted = new ForecastRun(rules, 0.001);
         for (int minutes : spans) {
             restarted.run(minutes, LoadForecastTest::load).restart();
         }
         restarted.run(2 * DAY, LoadForecastTest::load);
 
-        var continuous = new ForecastRun(0.001).run(restarted.now(), LoadForecastTest::load);
+        var continuous = new ForecastRun(rules, 0.001).run(restarted.now(), LoadForecastTest::load);
 
         assertThat(restarted.changes()).isNotEmpty().isEqualTo(continuous.changes());
         assertThat(restarted.forecast().toBytes())
                 .isEqualTo(continuous.forecast().toBytes());
+    }
+
+    @Test
+    void version1ContinuesWithTheDecisionsOfTheReleaseThatStoredIt() throws IOException {
+        IntToDoubleFunction load =
+                minute -> 40 + Math.floorDiv(Math.abs(minute % DAY - DAY / 2), 12) + (minute % 701 == 0 ? 60 : 0);
+        var run = new ForecastRun(0.001).run(4 * DAY, load);
+        try (InputStream stored = LoadForecastTest.class.getResourceAsStream("version-1.bin")) {
+            run.restoreFrom(Objects.requireNonNull(stored).readAllBytes());
+        }
+
+        assertThat(run.run(DAY, load).changes())
+                .filteredOn(change -> change.minute() >= 4 * DAY)
+                .map(change -> change.minute() + ":" + (int) change.to())
+                .containsExactly("5969:100", "5994:97", "6309:123", "6670:93", "7010:160");
     }
 
     @Test
@@ -70,19 +92,23 @@ final class LoadForecastTest {
         assertThat(forecast.toBytes()).isEqualTo(before);
     }
 
-    @Test
-    void theStateDoesNotGrow() {
-        byte[] state = new ForecastRun(0.001)
+    @ParameterizedTest
+    @EnumSource
+    void theStateDoesNotGrow(RuleSet rules) {
+        byte[] state = new ForecastRun(rules, 0.001)
                 .run(20 * DAY, LoadForecastTest::load)
                 .forecast()
                 .toBytes();
 
-        assertThat(state).hasSameSizeAs(new LoadForecast(0).toBytes()).hasSizeLessThan(12 * 1024);
+        assertThat(state)
+                .hasSameSizeAs(new LoadForecast(ForecastRun.model(rules)).toBytes())
+                .hasSizeLessThan(14 * 1024);
     }
 
     @HegelTest(testCases = 20)
     void damagedStateIsRejected(TestCase tc) {
-        byte[] state = new ForecastRun(0.001)
+        ForecastModel model = ForecastRun.model(tc.draw(sampledFrom(RuleSet.values()), "reader"));
+        byte[] state = new ForecastRun(tc.draw(sampledFrom(RuleSet.values()), "writer"), 0.001)
                 .run(HOUR, LoadForecastTest::load)
                 .forecast()
                 .toBytes();
@@ -90,7 +116,7 @@ final class LoadForecastTest {
         byte[] truncated = Arrays.copyOf(state, index);
         state[index] ^= 1;
 
-        assertThatIllegalArgumentException().isThrownBy(() -> LoadForecast.fromBytes(START_UP_MINUTES, state));
-        assertThatIllegalArgumentException().isThrownBy(() -> LoadForecast.fromBytes(START_UP_MINUTES, truncated));
+        assertThatIllegalArgumentException().isThrownBy(() -> LoadForecast.fromBytes(model, state));
+        assertThatIllegalArgumentException().isThrownBy(() -> LoadForecast.fromBytes(model, truncated));
     }
 }

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the rules that the recommender applies around the forecast, whatever sizes the forecast proposes. */
 final class ForecastRecommenderTest {
-    private static final RecommenderSettings FORECAST =
-            RecommenderSettings.DEFAULT.with(new RecommenderSettings.Forecast(0.001, Duration.ofMinutes(3)));
+    private static final RecommenderSettings FORECAST = RecommenderSettings.DEFAULT.with(
+            new RecommenderSettings.Forecast(0.001, /* spendsBudget= */ false, Duration.ofMinutes(3)));
 
     private static final Duration TRAINING = Duration.ofDays(3);
 
@@ -62,6 +62,37 @@ final class ForecastRecommenderTest {
         assertThat(target.last().cause()).isEqualTo(Cause.FORECAST);
         assertThat(target.last().why())
                 .endsWith(", based on the forecast: " + target.last().forecast());
+    }
+
+    private static RecommenderSettings spending(double budget) {
+        return RecommenderSettings.DEFAULT.with(
+                new RecommenderSettings.Forecast(budget, /* spendsBudget= */ true, Duration.ofMinutes(3)));
+    }
+
+    @Test
+    void aBudgetIsSpentOnRequestsButNeverOnCpuThatALimitMayCap() {
+        var requests = new SimulatedTarget(replicas(Map.of(REQUESTS, 1.0)), spending(0.1), 10);
+        var cores = new SimulatedTarget(replicas(Map.of(CPU, 1.0)), spending(0.1), 10);
+
+        assertThat(requests.use(REQUESTS, 100, TRAINING).size()).isBetween(85.0, 99.0);
+        assertThat(cores.use(CPU, 100, TRAINING).size()).isBetween(103.0, 110.0);
+    }
+
+    @Test
+    void requestsThatAConcurrencyLimitRejectsCountAgainstTheBudget() {
+        var target = new SimulatedTarget(replicas(Map.of(REQUESTS, 1.0)), spending(0.02), 200);
+        target.use(REQUESTS, 100, Duration.ofDays(1));
+        long rejected = 0;
+        long minutes = Duration.ofDays(6).toMinutes();
+
+        for (int minute = 0; minute < minutes; minute++) {
+            long served = (long) Math.min(100, target.size());
+            rejected += 100 - served;
+            target.hear(new RecommenderInput.Shortage(new RequestCounts(served, 100 - served, 0, 0)));
+            target.use(REQUESTS, (double) served, Duration.ofMinutes(1));
+        }
+
+        assertThat(rejected / (100.0 * minutes)).isBetween(0.005, 0.03);
     }
 
     @Test
