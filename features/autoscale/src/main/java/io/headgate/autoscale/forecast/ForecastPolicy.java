@@ -31,4 +31,10 @@ public record ForecastPolicy(double lossBudget) {
                 heldMinutes,
                 forecast.model().rounding());
     }
+
+    /** Returns the next minute in which the same size and revision of the forecast may lead to another proposal. */
+    public long steadyUntilMinute(long minute, CurrentSize current) {
+        long holdEnd = current.changedAtMinute() + SizingRule.HOLD_MINUTES + 1;
+        return minute < holdEnd ? holdEnd : Long.MAX_VALUE;
+    }
 }

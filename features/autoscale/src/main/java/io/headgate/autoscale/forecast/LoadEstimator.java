@@ -14,7 +14,9 @@ enum LoadEstimator {
     /** Suits bursts at varying times, and a long start-up time. */
     DAY_PEAK("the peak of the last day"),
 
-    WEEK_PEAK("the peak of the last week");
+    WEEK_PEAK("the peak of the last week"),
+    /** Suits a noisy daily pattern whose level varies from day to day. */
+    SCALED_PATTERN("the usual peak of the next half hour, scaled to the last hour,");
 
     private final String description;
 

@@ -35,6 +35,11 @@ public final class LoadForecast {
     /** For the current slot. */
     private LoadOutlook outlook;
 
+    private long revision;
+
+    /** The load of the last call of {@link #revision}. */
+    private double revisedLoad;
+
     /** The results of {@link #best} for the current slot. */
     private final Map<ForecastPolicy, RuleChoice> choices = new HashMap<>();
 
@@ -75,6 +80,7 @@ public final class LoadForecast {
         }
         outlook = LoadOutlook.of(history, slot, model.startUpMinutes());
         choices.clear();
+        revision++;
     }
 
     private void learnCurrentSlot() {
@@ -94,6 +100,16 @@ public final class LoadForecast {
 
     ForecastModel model() {
         return model;
+    }
+
+    /** Returns a positive number that increases when the policies' inputs change, except for the minute and size. */
+    public long revision(double latestLoad) {
+        double load = Math.max(latestLoad, currentPeak());
+        if (load != revisedLoad) {
+            revisedLoad = load;
+            revision++;
+        }
+        return revision + 1;
     }
 
     LoadOutlook outlook() {
@@ -120,7 +136,7 @@ public final class LoadForecast {
     }
 
     /**
-     * Returns the whole state, 11 to 13 KiB: the version of the rule set, the fields in their order, and a CRC-32C of
+     * Returns the whole state, 11 to 15 KiB: the version of the rule set, the fields in their order, and a CRC-32C of
      * all that. Numbers are big-endian.
      */
     public byte[] toBytes() {

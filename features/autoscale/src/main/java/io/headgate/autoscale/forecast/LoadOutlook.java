@@ -8,7 +8,7 @@ import static io.headgate.autoscale.forecast.LoadHistory.WEEK;
 import java.util.Arrays;
 
 /**
- * The loads that the history suggests for one slot. The first five are those of the {@link LoadEstimator}s.
+ * The loads that the history suggests for one slot. The first six are those of the {@link LoadEstimator}s.
  *
  * @param comingPeak the peak of the next six hours on a median day
  * @param lastPeak the peak of the last two hours
@@ -22,6 +22,7 @@ record LoadOutlook(
         double dailyPattern,
         double dayPeak,
         double weekPeak,
+        double scaledPattern,
         double comingPeak,
         double lastPeak,
         double sixHourTrend,
@@ -41,12 +42,15 @@ record LoadOutlook(
         double[] coming = sortedDailyPeaks(history, slot, servingSlot + 6 * HOUR);
         // The second highest day, so that a single incident is not expected again.
         double usualPeak = sameTime[Math.max(sameTime.length / 2, sameTime.length - 2)];
+        double weekPeak = history.peak(slot - WEEK - LATE_PEAK, slot);
         return new LoadOutlook(
                 history.peak(slot - HALF_HOUR, slot),
                 history.mean(slot - DAY, slot),
                 Math.max(usualPeak, history.mean(slot - HOUR, slot)),
                 history.peak(slot - DAY - LATE_PEAK, slot),
-                history.peak(slot - WEEK - LATE_PEAK, slot),
+                weekPeak,
+                // The limit keeps a small rise after idle hours from being multiplied without bound.
+                Math.min(scaledPattern(history, slot, servingSlot + 1), weekPeak),
                 coming[coming.length / 2],
                 history.peak(slot - 2 * HOUR, slot),
                 trend(history, slot - 2 * HOUR, slot, servingSlot - 1 + 6 * HOUR),
@@ -65,6 +69,20 @@ record LoadOutlook(
         }
         Arrays.sort(peaks, 0, count);
         return Arrays.copyOf(peaks, Math.max(1, count));
+    }
+
+    /** Returns the mean peak until {@code to} on earlier days, times the ratio of the last hour's mean to theirs. */
+    private static double scaledPattern(LoadHistory history, long slot, long to) {
+        double peaks = 0;
+        double means = 0;
+        for (int back = DAY; back <= WEEK; back += DAY) {
+            long then = slot - back;
+            if (history.knownMinutes(then - HOUR, then) > 0 && history.knownMinutes(then, to - back) > 0) {
+                peaks += history.peak(then, to - back);
+                means += history.mean(then - HOUR, then);
+            }
+        }
+        return means > 0 ? peaks / means * history.mean(slot - HOUR, slot) : history.peak(slot - HALF_HOUR, slot);
     }
 
     /**
@@ -93,6 +111,7 @@ record LoadOutlook(
             case DAILY_PATTERN -> dailyPattern;
             case DAY_PEAK -> Math.max(dayPeak, load);
             case WEEK_PEAK -> Math.max(weekPeak, load);
+            case SCALED_PATTERN -> scaledPattern;
         };
     }
 }

@@ -89,17 +89,19 @@ final class RuleEnsemble {
         }
     }
 
-    /** Returns the rule that has cost least, including the price of any loss beyond the budget. */
+    /** Returns the rule that has cost least, including the price of its loss. */
     RuleChoice choose(double lossBudget) {
         double allowedLoss = lossBudget * totalLoad;
         double lossPrice = rules.lossPrice(lossBudget);
+        double overrunPrice = rules.overrunPrice(lossBudget);
         double maxUtilisation = RuleSet.maxUtilisation(lossBudget);
         RuleReplay best = replays[0];
         double leastCost = Double.POSITIVE_INFINITY;
         for (int i = 0; i < replays.length; i++) {
             if (costs[i] < leastCost) {
                 RuleReplay replay = replays[i];
-                double cost = costs[i] + lossPrice * Math.max(0, replay.lost() - allowedLoss);
+                double cost =
+                        costs[i] + lossPrice * replay.lost() + overrunPrice * Math.max(0, replay.lost() - allowedLoss);
                 if (cost < leastCost && replay.rule().maxUtilisation() <= maxUtilisation) {
                     best = replay;
                     leastCost = cost;

@@ -4,6 +4,7 @@ import static io.headgate.autoscale.forecast.LoadEstimator.DAILY_PATTERN;
 import static io.headgate.autoscale.forecast.LoadEstimator.DAY_MEAN;
 import static io.headgate.autoscale.forecast.LoadEstimator.DAY_PEAK;
 import static io.headgate.autoscale.forecast.LoadEstimator.RECENT_PEAK;
+import static io.headgate.autoscale.forecast.LoadEstimator.SCALED_PATTERN;
 import static io.headgate.autoscale.forecast.LoadEstimator.WEEK_PEAK;
 
 import java.util.ArrayList;
@@ -23,10 +24,16 @@ public enum RuleSet {
 
     private static final double[] HEADROOMS = {1, 1.05, 1.1, 1.15, 1.25, 1.4, 1.6, 1.85, 2.2, 2.7, 3.5, 5, 7, 10};
     private static final double[] RECENT_HEADROOMS = {1.03, 1.07, 1.12, 1.2, 1.35, 1.6, 2, 1, 0.96, 0.92, 0.87, 0.8};
+    private static final double[] SCALED_HEADROOMS = {1.04, 1.08, 1.13, 1.2, 1.3, 1.45, 1.7, 1, 0.96, 0.92};
     private static final double[] PEAK_HEADROOMS = {1, 1.1, 1.25, 1.5, 2, 3, 0.9, 0.8};
 
+    /** The fraction of the load in capacity that it is worth to lose all of a small budget. */
+    private static final double LOSS_PRICE = 0.1;
+
+    private static final double FREE_BUDGET = 0.02;
+
     /** The fraction of its capacity that each reversal a day adds to the cost of a rule. */
-    private static final double REVERSAL_PRICE = 0.015;
+    private static final double REVERSAL_PRICE = 0.025;
 
     /** Each reversal a day beyond {@link #USUAL_REVERSALS} adds this fraction too. */
     private static final double EXCESS_REVERSAL_PRICE = 0.2;
@@ -62,7 +69,7 @@ public enum RuleSet {
     List<SizingRule> rules() {
         var rules = new ArrayList<SizingRule>();
         if (this == CAUTIOUS) {
-            for (LoadEstimator estimator : LoadEstimator.values()) {
+            for (LoadEstimator estimator : List.of(RECENT_PEAK, DAY_MEAN, DAILY_PATTERN, DAY_PEAK, WEEK_PEAK)) {
                 add(rules, estimator, HEADROOMS, ResizeStyle.CAUTIOUS);
             }
             return rules;
@@ -70,6 +77,8 @@ public enum RuleSet {
         for (ResizeStyle style : List.of(ResizeStyle.HOLDING, ResizeStyle.RELEASING, ResizeStyle.TRACKING)) {
             add(rules, RECENT_PEAK, RECENT_HEADROOMS, style);
         }
+        add(rules, SCALED_PATTERN, SCALED_HEADROOMS, ResizeStyle.RELEASING);
+        add(rules, SCALED_PATTERN, SCALED_HEADROOMS, ResizeStyle.TRACKING);
         add(rules, DAY_MEAN, HEADROOMS, ResizeStyle.STEADY);
         add(rules, DAILY_PATTERN, HEADROOMS, ResizeStyle.STEADY);
         add(rules, DAY_PEAK, PEAK_HEADROOMS, ResizeStyle.STEADY);
@@ -89,9 +98,17 @@ public enum RuleSet {
         return this != CAUTIOUS;
     }
 
-    /** Returns the capacity that a unit of load lost beyond the budget counts as. */
-    double lossPrice(double lossBudget) {
+    /** Returns the capacity that a unit of load lost beyond the budget counts as in addition. */
+    double overrunPrice(double lossBudget) {
         return overrunPrice / lossBudget;
+    }
+
+    /**
+     * Returns the capacity that any unit of lost load counts as. Without it, a rule would use the rest of a budget to
+     * save next to nothing. The price falls as the budget rises, and is 0 from {@link #FREE_BUDGET} on.
+     */
+    double lossPrice(double lossBudget) {
+        return spendsBudget() ? LOSS_PRICE * Math.max(0, 1 / lossBudget - 1 / FREE_BUDGET) : 0;
     }
 
     /** Returns the factor by which a rule's reversals multiply its cost. */

@@ -31,7 +31,6 @@ public final class DemandHistory {
 
     private long minute = Long.MIN_VALUE;
     private boolean isForecastReady;
-    private long revision;
 
     /** NaN until it is computed for the current samples. */
     private double latestLoad = Double.NaN;
@@ -153,7 +152,6 @@ public final class DemandHistory {
     }
 
     private void dropCaches() {
-        revision++;
         small.reset(minute);
         large.reset(minute);
         latestLoad = Double.NaN;
@@ -180,11 +178,6 @@ public final class DemandHistory {
 
     long minute() {
         return minute;
-    }
-
-    /** Returns a number that increases with each minute and each sample. */
-    long revision() {
-        return revision;
     }
 
     boolean measuresMemory() {

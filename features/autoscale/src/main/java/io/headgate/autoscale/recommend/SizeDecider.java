@@ -60,6 +60,9 @@ public final class SizeDecider {
     /** {@link #NEVER} unless the last call was an evaluation that kept the size. */
     private long steadyUntilMinute = NEVER;
 
+    /** Whether the forecast made the last evaluation. */
+    private boolean wasForecast;
+
     // The last decision.
     private Cause cause = Cause.NOTHING_KNOWN;
     private @Nullable Limit scaleDownBlock;
@@ -144,7 +147,8 @@ public final class SizeDecider {
      * history, windows and policy return the same number.
      */
     public long inputRevision() {
-        return usesForecast() ? -history.revision() : windows.revision();
+        LoadForecast learned = history.forecast();
+        return learned != null && usesForecast() ? -learned.revision(history.latestLoad()) : windows.revision();
     }
 
     /**
@@ -158,7 +162,9 @@ public final class SizeDecider {
     /** Records, before the next evaluation, the time of the last one that was left out. */
     public void skipped(long atMillis) {
         evaluatedAtMillis = atMillis;
-        windows.repeat(Minutes.at(atMillis));
+        if (!wasForecast) {
+            windows.repeat(Minutes.at(atMillis));
+        }
     }
 
     private boolean isCoolingDown(long nowMillis) {
@@ -176,14 +182,24 @@ public final class SizeDecider {
         if (isImposed(nowMillis)) {
             return imposed();
         }
-        if (!usesForecast()) {
+        wasForecast = usesForecast();
+        if (!wasForecast) {
             return evaluateWindows(nowMillis);
         }
         double forLoad = forecast(history.latestLoad()).size();
         double forMemory = windows.proposeForMemory(size, reserved);
-        return forMemory > forLoad
-                ? decideUnlessBlocked(Cause.WINDOWS, forMemory, nowMillis)
-                : decideUnlessBlocked(Cause.FORECAST, forLoad, nowMillis);
+        if (forMemory > forLoad) {
+            return decideUnlessBlocked(Cause.WINDOWS, forMemory, nowMillis);
+        }
+        decideUnlessBlocked(Cause.FORECAST, forLoad, nowMillis);
+        if (decided == size && fit(forLoad) == size && forecastPolicy != null && !windows.watchesMemory()) {
+            steadyUntilMinute = forecastPolicy.steadyUntilMinute(history.minute(), current());
+        }
+        return decided;
+    }
+
+    private CurrentSize current() {
+        return new CurrentSize(size, Minutes.at(changedAtMillis), wasRaisedForLoad);
     }
 
     private double evaluateWindows(long nowMillis) {
@@ -276,9 +292,8 @@ public final class SizeDecider {
             throw new IllegalStateException("the policy has no forecast");
         }
         forecastInput = latestLoad;
-        var current = new CurrentSize(size, Minutes.at(changedAtMillis), wasRaisedForLoad);
-        return forecastPolicy.propose(
-                learned, history.minute(), Math.max(latestLoad, history.latestRejectedDemand()), current);
+        double load = Math.max(latestLoad, history.latestRejectedDemand());
+        return forecastPolicy.propose(learned, history.minute(), load, current());
     }
 
     private double decideUnlessBlocked(Cause by, double proposed, long nowMillis) {

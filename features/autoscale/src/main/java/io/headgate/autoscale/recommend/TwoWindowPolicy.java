@@ -58,9 +58,11 @@ final class TwoWindowPolicy {
 
     /** As {@link #propose}, for memory alone. */
     double proposeForMemory(double size, double reserved) {
-        return history.measuresMemory() || !kills.isEmpty()
-                ? merge(/* includesLoad= */ false, size, reserved)
-                : Double.NaN;
+        return watchesMemory() ? merge(/* includesLoad= */ false, size, reserved) : Double.NaN;
+    }
+
+    boolean watchesMemory() {
+        return history.measuresMemory() || !kills.isEmpty();
     }
 
     private double merge(boolean includesLoad, double size, double reserved) {

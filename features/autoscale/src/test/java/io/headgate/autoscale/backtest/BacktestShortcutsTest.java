@@ -1,5 +1,6 @@
 package io.headgate.autoscale.backtest;
 
+import static io.headgate.property.Generators.booleans;
 import static io.headgate.property.Generators.integers;
 import static io.headgate.property.Generators.sampledFrom;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -51,7 +52,8 @@ final class BacktestShortcutsTest {
                 Duration.ofMinutes(tc.draw(integers(0, 12), "start-up minutes")),
                 Duration.ofHours(1),
                 /* step= */ 1.0,
-                /* mostLost= */ 0.001);
+                /* mostLost= */ 0.001,
+                tc.draw(booleans(), "spends the budget"));
     }
 
     @HegelTest(testCases = 60)

@@ -102,7 +102,7 @@ final class LoadForecastTest {
 
         assertThat(state)
                 .hasSameSizeAs(new LoadForecast(ForecastRun.model(rules)).toBytes())
-                .hasSizeLessThan(14 * 1024);
+                .hasSizeLessThan(15 * 1024);
     }
 
     @HegelTest(testCases = 20)
