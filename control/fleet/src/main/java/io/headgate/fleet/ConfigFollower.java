@@ -314,6 +314,9 @@ public final class ConfigFollower implements AutoCloseable {
 
         @Override
         public void close() {
+            if (isSilent) {
+                sync.leaveLeaseToSuccessor();
+            }
             sync.close();
         }
     }

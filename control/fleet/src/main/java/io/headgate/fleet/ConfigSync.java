@@ -247,6 +247,18 @@ public final class ConfigSync implements AutoCloseable {
     /** Releases this node's leader leases, until {@link #runControllers} is called again. */
     void releaseLeadership() {
         controllers.forEach(ControllerRunner::releaseLeadership);
+        leaveLeaseToSuccessor();
+    }
+
+    /**
+     * Lets the node's lease expire instead of revoking it, if it holds a leadership that the next process inherits. No
+     * other node can acquire that until then.
+     */
+    void leaveLeaseToSuccessor() {
+        if (lease != null && controllers.stream().anyMatch(ControllerRunner::leadsForNode)) {
+            lease.letEnd();
+            lease = null;
+        }
     }
 
     /** Advances the rotation of the fleet secret, if a step is due. */

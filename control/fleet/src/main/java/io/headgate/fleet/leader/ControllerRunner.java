@@ -72,9 +72,14 @@ public final class ControllerRunner<D> {
         }
     }
 
-    /** Releases the leader lease. A later iteration may acquire it again. */
+    /** Returns whether this node has acquired a leader lease that its next process inherits. */
+    public boolean leadsForNode() {
+        return leaderLease != null && controller.staysWithNode();
+    }
+
+    /** Releases the leader lease, unless it stays with the node. A later iteration may acquire it again. */
     public void releaseLeadership() {
-        if (leaderLease != null) {
+        if (leaderLease != null && !controller.staysWithNode()) {
             leaderLease.resign();
             leaderLease = null;
         }

@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 public final class LeaderLease {
     private static final String ROOT = "/headgate/loop/";
 
+    /** The suffix of the key that names a node while it replaces the key of its earlier process. */
+    private static final String RESERVATION = ":next";
+
     /** The prefix of a controller's author name. Names of users and tokens cannot contain a colon. */
     private static final String AUTHOR = "loop:";
 
@@ -79,18 +82,24 @@ public final class LeaderLease {
     public static @Nullable LeaderLease tryAcquire(
             Store store, String controller, String node, long lease, Instant now) {
         Bytes key = key(controller);
+        Bytes reservation = key(controller + RESERVATION);
         Optional<KeyValue> holder = store.get(key);
         if (holder.isPresent()
                 && holder.get().lease() != lease
                 && holder.get().value().equals(Bytes.of(node))) {
-            release(store, holder.get());
+            reserve(store, holder.get(), reservation, lease);
             holder = Optional.empty();
         }
         if (holder.isEmpty()) {
             boolean _ = store.run(IsolationLevel.SERIALIZABLE, transaction -> {
-                boolean isFree = transaction.get(key).isEmpty();
+                Optional<Bytes> reservedFor = transaction.get(reservation).map(KeyValue::value);
+                boolean isFree = transaction.get(key).isEmpty()
+                        && reservedFor.map(Bytes.of(node)::equals).orElse(true);
                 if (isFree) {
                     transaction.put(key, Bytes.of(node), lease);
+                }
+                if (reservedFor.equals(Optional.of(Bytes.of(node)))) {
+                    transaction.delete(reservation);
                 }
                 return isFree;
             });
@@ -99,6 +108,18 @@ public final class LeaderLease {
         return holder.filter(found -> found.lease() == lease)
                 .map(found -> new LeaderLease(store, controller, node, found, now))
                 .orElse(null);
+    }
+
+    /** A new token needs a new key, and so two transactions. The reservation keeps other nodes out between them. */
+    private static void reserve(Store store, KeyValue earlier, Bytes reservation, long lease) {
+        boolean _ = store.run(IsolationLevel.SERIALIZABLE, transaction -> {
+            boolean isCurrent = isHeld(transaction, earlier);
+            if (isCurrent) {
+                transaction.delete(earlier.key());
+                transaction.put(reservation, earlier.value(), lease);
+            }
+            return isCurrent;
+        });
     }
 
     /** Returns the name of the leader, or null if there is none. */

@@ -39,6 +39,14 @@ public interface SingletonController<D> {
     }
 
     /**
+     * Returns whether a leader's next process inherits the leadership in a handover. Otherwise the old process releases
+     * it, and any node may acquire it.
+     */
+    default boolean staysWithNode() {
+        return false;
+    }
+
+    /**
      * Carries out a decision of {@link #observe} on the leader. If the leader dies midway, its successor decides from
      * its own observations, so partly completed work must be observable.
      *

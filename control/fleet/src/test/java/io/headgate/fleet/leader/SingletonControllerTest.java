@@ -61,6 +61,7 @@ class SingletonControllerTest {
         private final ControllerRunner<String> runner;
         private LeaseHold lease;
         private @Nullable LeaderLease last;
+        private boolean staysWithNode;
 
         Worker(Store store, String node) {
             this.store = store;
@@ -71,6 +72,11 @@ class SingletonControllerTest {
         @Override
         public String name() {
             return "work";
+        }
+
+        @Override
+        public boolean staysWithNode() {
+            return staysWithNode;
         }
 
         @Override
@@ -172,6 +178,38 @@ class SingletonControllerTest {
         started.runner.runOnce(sight(store), started.lease.id());
         assertThat(written()).isGreaterThan(token);
         assertThat(killed.wakesUp()).isFalse();
+    }
+
+    @Test
+    void aLeadershipThatStaysWithItsNodePassesToTheNextProcess() {
+        var old = new Worker(store, "n1");
+        var other = new Worker(store, "n2");
+        var next = new Worker(store, "n1");
+        old.staysWithNode = true;
+        old.runner.runOnce(sight(store), old.lease.id());
+
+        old.runner.releaseLeadership();
+        other.runner.runOnce(sight(store), other.lease.id());
+        next.runner.runOnce(sight(store), next.lease.id());
+
+        assertThat(other.last).isNull();
+        assertThat(LeaderLease.holder(store, "work")).isEqualTo("n1");
+        assertThat(old.wakesUp()).isFalse();
+    }
+
+    @Test
+    void noOtherNodeLeadsWhileOneReplacesTheKeyOfItsEarlierProcess() {
+        var other = new Worker(store, "n2");
+        var next = new Worker(store, "n1");
+        store.put(Bytes.of("/headgate/loop/work:next"), Bytes.of("n1"), next.lease.id());
+
+        other.runner.runOnce(sight(store), other.lease.id());
+        assertThat(other.last).isNull();
+
+        next.runner.runOnce(sight(store), next.lease.id());
+        next.runner.releaseLeadership();
+        other.runner.runOnce(sight(store), other.lease.id());
+        assertThat(LeaderLease.holder(store, "work")).isEqualTo("n2");
     }
 
     private static ConfigChange put(String kind, String name, Map<String, Object> value) {
