@@ -20,6 +20,7 @@
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-api-client</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-configuration</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-fleet</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-handover</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-http</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-balance</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-kubernetes</artifactId></dependency>

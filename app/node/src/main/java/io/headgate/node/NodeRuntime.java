@@ -236,7 +236,7 @@ public final class NodeRuntime {
             }
             controlQueue.takeSignals();
             if (predecessor != null && !serving.takeOver(predecessor, this::openMember)) {
-                drain(configuration.inForce(), serving, /* isReplaced= */ true);
+                drain(configuration.inForce(), serving, /* isReplaced= */ true, () -> {});
                 return CommandLine.ExitCode.SOFTWARE;
             }
             if (predecessor != null) {
@@ -247,14 +247,21 @@ public final class NodeRuntime {
             }
             serving.servePeerQueries();
             String summary = configuration.inForce().summary() + "; " + workers + " workers on " + proxy.transport();
-            boolean isReplaced = serve(configuration, shared, serving, proxy, summary);
+            var maintenance = new MaintenanceThread(() -> runMaintenance(configuration, serving, summary), tasks);
+            boolean isReplaced = serve(configuration, shared, serving, proxy, maintenance, summary);
             if (!isReplaced) {
                 serving.admin().draining();
                 if (shared != null) {
                     shared.traffic().stopServing();
                 }
             }
-            drain(configuration.inForce(), serving, isReplaced);
+            // An earlier refill may have been rejected or dropped when the node began to stop.
+            isRefillDue.set(true);
+            drain(
+                    configuration.inForce(),
+                    serving,
+                    isReplaced,
+                    () -> maintenance.runIfIdle(() -> refillInDrain(configuration)));
         }
         return CommandLine.ExitCode.OK;
     }
@@ -349,6 +356,10 @@ public final class NodeRuntime {
                 gossip == null ? InetAddress.getLoopbackAddress() : gossip.getAddress(),
                 NodeContext.directoryOf(settings.file()),
                 settings.data(),
+                NodeContext.stateName(
+                        node == null
+                                ? settings.file().toAbsolutePath().normalize().toString()
+                                : node.name()),
                 isSuccessor,
                 events,
                 RunStatus::rehearsed,
@@ -368,6 +379,12 @@ public final class NodeRuntime {
             if (!node.isShuttingDown()) {
                 events.publish(NodeEvent.Kind.PROBLEM, "pools keep their previous endpoints: " + ErrorText.of(e));
             }
+        }
+    }
+
+    private void refillInDrain(ConfigReloader configuration) {
+        if (isRefillDue.getAndSet(false)) {
+            tasks.attempt("drain-endpoints", configuration::refill);
         }
     }
 
@@ -471,6 +488,7 @@ public final class NodeRuntime {
      * Serves until told to stop, and then for as long as it is announced; or until another process does. Nothing here
      * waits for anything but orders, once the node is ready.
      *
+     * @param maintenance closed when this returns
      * @param summary what is served, for people
      * @return whether another process serves now
      */
@@ -479,9 +497,9 @@ public final class NodeRuntime {
             @Nullable SharedConfigSource shared,
             ServingNode node,
             Proxy proxy,
+            MaintenanceThread maintenance,
             String summary)
             throws InterruptedException {
-        var maintenance = new MaintenanceThread(() -> runMaintenance(configuration, node, summary), tasks);
         var handoverState =
                 new HandoverState(node, proxy, member, gate, maintenance, () -> controlQueue.give(Order.LEAVE));
         KubernetesComponent kubernetes = node.kubernetes();
@@ -508,7 +526,11 @@ public final class NodeRuntime {
                             gate.stopJudging();
                         }
                         Configuration activeConfiguration = configuration.inForce();
-                        announce(activeConfiguration.announce(), activeConfiguration.tunnelDrain(), node);
+                        announce(
+                                activeConfiguration.announce(),
+                                activeConfiguration.tunnelDrain(),
+                                node,
+                                () -> maintenance.add(() -> refill(configuration, node)));
                         node.end();
                         return false;
                     }
@@ -550,7 +572,8 @@ public final class NodeRuntime {
      * Lets balancers notice that this node ends, while it serves on. Without one that asks there is nobody to wait for.
      * Ends early when told to stop again.
      */
-    private void announce(Duration announce, Duration drain, ServingNode node) throws InterruptedException {
+    private void announce(Duration announce, Duration drain, ServingNode node, Runnable refill)
+            throws InterruptedException {
         NodeAdmin admin = node.admin();
         boolean hadRoutes = node.withdrawRoutes();
         // Kubernetes sends a terminating pod new connections until every node has updated its rules.
@@ -564,15 +587,21 @@ public final class NodeRuntime {
                 NodeEvent.Kind.DRAINING,
                 "/ready returns 503; accepting new connections for another " + announce.toSeconds() + " s so that "
                         + (hadRoutes ? "routers and " : "") + "load balancers notice");
-        controlQueue.awaitStop(announce);
+        controlQueue.awaitStop(announce, order -> {
+            if (order == Order.REFILL) {
+                refill.run();
+            }
+        });
     }
 
     /** @param isReplaced another process serves; to be told to stop once more is no reason to hurry then */
-    private void drain(Configuration active, ServingNode serving, boolean isReplaced) {
+    private void drain(Configuration active, ServingNode serving, boolean isReplaced, Runnable refill) {
         Duration drain = active.drain();
         Duration tunnelDrain = active.tunnelDrain();
+        // No operator or service manager waits for a replaced process.
+        Duration maxExtension = isReplaced ? serving.longestColdStart() : Duration.ZERO;
         if (isReplaced) {
-            shutdown.beginReplaced(tunnelDrain);
+            shutdown.beginReplaced(tunnelDrain.plus(maxExtension));
         } else {
             shutdown.begin(tunnelDrain);
         }
@@ -584,7 +613,7 @@ public final class NodeRuntime {
         Signals.on("INT", stopAgain);
         String how;
         try {
-            how = serving.drain(drain, tunnelDrain)
+            how = serving.drain(drain, tunnelDrain, maxExtension, refill)
                     ? "all connections finished"
                     : "closed the connections that were still open at the drain timeout";
         } catch (InterruptedException _) {

@@ -88,6 +88,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
     private final TailComponent tail;
     private final SqlListener sql;
     private final NodeAdmin admin;
+    private final AutoscalingComponent scaling;
     private final AnycastComponent anycast;
     private final @Nullable KubernetesComponent kubernetes;
 
@@ -96,6 +97,9 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
 
     /** Whether further configurations are rejected. Written once by any thread. */
     private volatile boolean isShuttingDown;
+
+    /** Whether the requests are draining. Only the draining thread changes the node from then on. */
+    private volatile boolean isDraining;
 
     /** Creates the components, which serve nothing until the first {@link #apply}. */
     public ServingNode(NodeContext context, Autoscaler autoscaler) {
@@ -151,7 +155,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             components.add(new RolloutApi(context, components));
             components.add(new RoutingApi(proxy));
             tail = components.add(new TailComponent(context, tables));
-            components.add(new AutoscalingComponent(autoscaler, proxy));
+            scaling = components.add(new AutoscalingComponent(autoscaler, proxy));
             components.add(new AccessLogComponent(proxy, context.tasks()));
             components.add(new FleetComponent(context));
             components.add(new SitesComponent(context, dns));
@@ -236,8 +240,13 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
 
     @Override
     public void refill(Configuration configuration, ProxySnapshot snapshot) throws IOException {
+        // The other components have stopped by then, or have left their addresses and kernel rules to the next process.
+        boolean isScalingOnly = isDraining;
         components.change(
-                component -> component.prepareEndpoints(configuration, snapshot), new Swap(() -> proxy.swap(snapshot)));
+                component -> isScalingOnly && !component.equals(scaling)
+                        ? NodeComponent.Change.NONE
+                        : component.prepareEndpoints(configuration, snapshot),
+                new Swap(() -> proxy.swap(snapshot), isScalingOnly));
     }
 
     @Override
@@ -255,14 +264,20 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
     private final class Swap implements ProxySwap {
         private final ProxySnapshot previous = proxy.snapshot();
         private final SnapshotUpdate update;
+        private final boolean isAllowedInShutdown;
 
         Swap(SnapshotUpdate update) {
+            this(update, /* isAllowedInShutdown= */ false);
+        }
+
+        Swap(SnapshotUpdate update, boolean isAllowedInShutdown) {
             this.update = update;
+            this.isAllowedInShutdown = isAllowedInShutdown;
         }
 
         @Override
         public void check() throws IOException {
-            if (isShuttingDown) {
+            if (isShuttingDown && !isAllowedInShutdown) {
                 throw new IOException("the node is shutting down");
             }
         }
@@ -398,19 +413,29 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
      * Stops accepting connections and waits for those in flight.
      *
      * @param tunnelTimeout for upgraded HTTP connections, counted from the same moment
+     * @param maxExtension the most that requests which wait for a cold start may add to both
+     * @param refill serves the current endpoints of pools, if they have changed
      * @return whether all ended in time
      */
-    boolean drain(Duration timeout, Duration tunnelTimeout) throws InterruptedException {
+    boolean drain(Duration timeout, Duration tunnelTimeout, Duration maxExtension, Runnable refill)
+            throws InterruptedException {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         long tunnelDeadlineNanos = System.nanoTime() + tunnelTimeout.toNanos();
         for (NodeComponent component : components) {
             component.beginDrain();
         }
-        boolean all = proxy.drainRequests(timeout);
+        isDraining = true;
+        Duration extension = new RequestDrain(proxy, autoscaler, refill).await(timeout, maxExtension);
+        boolean all = proxy.closeRequests();
         for (NodeComponent component : components) {
-            all &= component.drain(left(deadlineNanos));
+            all &= component.drain(left(deadlineNanos + extension.toNanos()));
         }
-        return proxy.drainTunnels(left(tunnelDeadlineNanos)) && all;
+        return proxy.drainTunnels(left(tunnelDeadlineNanos + extension.toNanos())) && all;
+    }
+
+    /** Returns the longest time for which a request may wait for a cold start. */
+    Duration longestColdStart() {
+        return autoscaler.longestWait();
     }
 
     private static Duration left(long deadlineNanos) {

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
 /**
  * The queue of commands for a running process, from signals, the store or a successor. Any thread may add one. The main
@@ -44,12 +44,15 @@ public final class ControlQueue {
         return waiting.take();
     }
 
-    /** Waits at most {@code patience} for {@link Order#STOP}, and discards all other commands meanwhile. */
-    public void awaitStop(Duration patience) throws InterruptedException {
+    /** Waits at most {@code patience} for {@link Order#STOP}, and passes all other commands to {@code others}. */
+    public void awaitStop(Duration patience, Consumer<Order> others) throws InterruptedException {
         long endNanos = System.nanoTime() + patience.toNanos();
-        @Nullable Order next;
-        do {
-            next = waiting.poll(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
-        } while (next != null && next != Order.STOP);
+        while (true) {
+            Order next = waiting.poll(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            if (next == null || next == Order.STOP) {
+                return;
+            }
+            others.accept(next);
+        }
     }
 }

@@ -102,6 +102,17 @@ public final class MaintenanceThread implements AutoCloseable {
         throw new IOException("a configuration change is still in progress. Try again later.");
     }
 
+    /** Runs a step on the calling thread, also after {@link #close}, unless another step is in progress. */
+    public void runIfIdle(Runnable step) {
+        if (turn.tryAcquire()) {
+            try {
+                step.run();
+            } finally {
+                turn.release();
+            }
+        }
+    }
+
     /** No step begins after this. One that does not come to its end is left alone. */
     @Override
     public void close() {

@@ -5,6 +5,7 @@ import io.headgate.autoscale.activation.ActivationQueues;
 import io.headgate.autoscale.activation.DemandSampler;
 import io.headgate.autoscale.actuator.AdvisoryActuator;
 import io.headgate.autoscale.actuator.CommandActuator;
+import io.headgate.autoscale.actuator.CommandLedger;
 import io.headgate.autoscale.actuator.KubernetesActuator;
 import io.headgate.autoscale.actuator.KubernetesClusters;
 import io.headgate.autoscale.actuator.LocalActuators;
@@ -101,6 +102,10 @@ public final class Autoscaler implements AutoCloseable {
     private final KubernetesClusters clusters;
     private final LocalActuators local;
     private final ScaledPoolEndpoints pools;
+    private final CommandLedger commands = new CommandLedger();
+
+    /** Null until this process takes part in a handover. Written under this object's lock. */
+    private volatile @Nullable ScalingHandover handover;
 
     private volatile List<ScalingPlan> plans = List.of();
     private volatile @Nullable Proxy proxy;
@@ -120,9 +125,10 @@ public final class Autoscaler implements AutoCloseable {
     /** When the control loop last read the store, or when it got its first target. */
     private volatile long readNanos;
 
-    /** Whose pools are served, and whose were before the last change. Confined to the configuration's thread. */
-    private @Nullable Configuration served;
+    /** The configuration whose pools are served. Written by the configuration's thread. */
+    private volatile @Nullable Configuration served;
 
+    /** The one before the change in progress. Confined to the configuration's thread. */
     private @Nullable Configuration before;
 
     /**
@@ -133,6 +139,7 @@ public final class Autoscaler implements AutoCloseable {
      * @param host that its replicas listen on, so that all nodes reach them
      * @param folder of the configuration
      * @param data where it keeps what outlives it
+     * @param stateName distinguishes its files from those of other nodes in {@code data}
      * @param waits whether another process of the node is there until {@link #begin}
      * @param held sites whose sizes are to stay, and why, by that store; besides those that are drained
      * @param changed told when endpoints have come or gone; must not wait
@@ -144,12 +151,13 @@ public final class Autoscaler implements AutoCloseable {
             InetAddress host,
             Path folder,
             Path data,
+            String stateName,
             boolean waits,
             EventLog events,
             Function<Store, Map<String, String>> held,
             Runnable changed,
             Supplier<@Nullable AllowedDirectories> allowedFiles) {
-        /** Creates the environment of a node without {@code node.files}. */
+        /** Creates the environment of a node with its own data directory, and without {@code node.files}. */
         public Environment(
                 @Nullable String node,
                 @Nullable StoreAddress store,
@@ -160,7 +168,7 @@ public final class Autoscaler implements AutoCloseable {
                 EventLog events,
                 Function<Store, Map<String, String>> held,
                 Runnable changed) {
-            this(node, store, host, folder, data, waits, events, held, changed, () -> null);
+            this(node, store, host, folder, data, "node", waits, events, held, changed, () -> null);
         }
 
         /**
@@ -316,8 +324,25 @@ public final class Autoscaler implements AutoCloseable {
         return waits;
     }
 
-    /** The process that has had the replicas until now has left them. */
+    /** Starts from the state that the old process of a handover has saved. Call it before the first configuration. */
+    public void inherit(long predecessor) {
+        handover().inheritDecisions(predecessor);
+    }
+
+    private synchronized ScalingHandover handover() {
+        ScalingHandover known = handover;
+        if (known == null) {
+            known = new ScalingHandover(
+                    around,
+                    new ScalingHandover.Parts(doors, demand, pools, commands, () -> served, this::lookAround, tasks));
+            handover = known;
+        }
+        return known;
+    }
+
+    /** Takes over the replicas, once the old process of a handover has left them. */
     public void begin() {
+        handover().takeOver();
         synchronized (this) {
             waits = false;
         }
@@ -356,7 +381,8 @@ public final class Autoscaler implements AutoCloseable {
         if (by == null || isEnding) {
             return false;
         }
-        if (doors.isServed(pool, endpoint)) {
+        ScalingHandover others = handover;
+        if (doors.isServed(pool, endpoint) || (others != null && others.isUsedByPredecessor(endpoint))) {
             return true;
         }
         EndpointStats counted =
@@ -415,6 +441,7 @@ public final class Autoscaler implements AutoCloseable {
                             plan,
                             command,
                             around.folder(),
+                            commands,
                             this::isReady,
                             this::readyReplicas,
                             Autoscaler.this::lookAround);
@@ -635,24 +662,85 @@ public final class Autoscaler implements AutoCloseable {
 
     // -----------------------------------------------------------------------------------------------------------------
 
-    /** Leaves replicas, and what is known of them, to the next process of the node. */
+    /** Saves the decisions for the next process of the node, and leaves new scaling commands to it. */
+    public void saveForHandover() {
+        commands.suspend(true);
+        if (hasTargets()) {
+            handover().saveDecisions();
+        }
+    }
+
+    /** Continues alone after a failed handover. */
+    public void cancelHandover() {
+        commands.suspend(false);
+        handover().cancel();
+        lookAround();
+    }
+
+    /** Leaves the replicas and the decisions to the next process of the node, and follows that one's endpoints. */
     public void leave() {
         stop();
-        doors.abandon();
         local.letGo();
+        handover().leave(Objects.requireNonNull(proxy));
         clusters.close();
+    }
+
+    /** Returns whether the active configuration has a scaling target. */
+    public boolean hasTargets() {
+        return !plans.isEmpty();
+    }
+
+    /** Returns the longest time for which a request may wait for a cold start. */
+    public Duration longestWait() {
+        return plans.stream()
+                .map(plan -> plan.config().sleep().maxWait())
+                .max(Duration::compareTo)
+                .orElse(Duration.ZERO);
+    }
+
+    /** Returns whether a request waits for a cold start. */
+    public boolean hasWaitingRequests() {
+        return doors.hasWaitingRequests();
+    }
+
+    /** Returns whether a replaced process of the node has requests that depend on this one's replicas. */
+    public boolean hasPredecessorWithRequests() {
+        ScalingHandover others = handover;
+        return others != null && others.hasPredecessorWithRequests();
+    }
+
+    /** Fails the requests that wait for a cold start, and all later ones. Not for an event loop. */
+    public void endWaiting() {
+        doors.abandon(_ -> true);
+    }
+
+    /** Ends the waiting in the new process of a failed handover, which never starts a replica. */
+    public void beginDrain() {
+        if (isWaiting()) {
+            endWaiting();
+        }
+    }
+
+    /** Waits for the scaling commands of a replaced process, and returns whether they ended in time. */
+    public boolean drain(Duration timeout) throws InterruptedException {
+        ScalingHandover others = handover;
+        return others == null || others.drain(timeout);
+    }
+
+    /** Ends the exchange with other processes of the node. Call it while the proxy is open. */
+    public void disconnect() {
+        ScalingHandover others = handover;
+        if (others != null) {
+            others.close();
+        }
     }
 
     private void stop() {
         isEnding = true;
-        demand.end();
         StandaloneControllerHost alone;
         synchronized (this) {
             alone = lone;
             lone = null;
-            if (hearing != null) {
-                hearing.close();
-            }
         }
         lookAround = () -> {};
         if (alone != null) {
@@ -672,6 +760,12 @@ public final class Autoscaler implements AutoCloseable {
             stop();
             local.end();
             clusters.close();
+        }
+        demand.end();
+        synchronized (this) {
+            if (hearing != null) {
+                hearing.close();
+            }
         }
     }
 }

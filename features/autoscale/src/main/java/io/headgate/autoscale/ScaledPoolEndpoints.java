@@ -6,6 +6,7 @@ import io.headgate.autoscale.control.ReplicaEndpoint;
 import io.headgate.autoscale.control.ScalingDecision;
 import io.headgate.autoscale.control.ScalingPlan;
 import io.headgate.autoscale.control.ScalingSnapshot;
+import io.headgate.autoscale.handover.PoolOffer;
 import io.headgate.configuration.DynamicEndpoints;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.EndpointAddress;
@@ -17,8 +18,10 @@ import io.headgate.configuration.model.ScalingConfig.Actuator.Exec;
 import io.headgate.configuration.model.ScalingConfig.Actuator.Kubernetes;
 import io.headgate.configuration.model.ScalingConfig.Actuator.Local;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
@@ -37,6 +40,12 @@ final class ScaledPoolEndpoints implements DynamicEndpoints {
 
     /** Written by the loop's thread. */
     private volatile ScalingSnapshot sizes = ScalingSnapshot.UNKNOWN;
+
+    /** The successor's endpoints by pool, which replace this process's own. Guarded by this. */
+    private final Map<String, List<PoolOffer.Endpoint>> offered = new HashMap<>();
+
+    /** Those of them that {@link #of} has last returned. Guarded by this. */
+    private final Map<String, List<EndpointConfig>> supplied = new HashMap<>();
 
     private record Candidate(@Nullable NamedObjects objects, List<ScalingPlan> plans) {}
 
@@ -62,6 +71,34 @@ final class ScaledPoolEndpoints implements DynamicEndpoints {
         return isNews;
     }
 
+    ScalingSnapshot snapshot() {
+        return sizes;
+    }
+
+    /** Gives these pools the endpoints of the process that has replaced this one. */
+    synchronized void follow(Map<String, List<PoolOffer.Endpoint>> pools) {
+        offered.putAll(pools);
+    }
+
+    /** Returns the identifiers of the offered endpoints that are served, or are being compiled. */
+    synchronized List<String> suppliedFromOffers() {
+        return supplied.values().stream()
+                .flatMap(List::stream)
+                .map(EndpointConfig::id)
+                .toList();
+    }
+
+    private synchronized @Nullable List<EndpointConfig> fromOffer(PoolConfig pool) {
+        List<PoolOffer.Endpoint> offer = offered.get(pool.name());
+        if (offer == null) {
+            return null;
+        }
+        List<EndpointConfig> endpoints =
+                offer.stream().map(endpoint -> endpoint.in(pool)).toList();
+        supplied.put(pool.name(), endpoints);
+        return endpoints;
+    }
+
     /** What a configuration scales, which was compiled last or is another one. */
     List<ScalingPlan> plans(Configuration now) {
         Candidate last = candidate;
@@ -82,6 +119,10 @@ final class ScaledPoolEndpoints implements DynamicEndpoints {
                 .toList();
         if (scaling.isEmpty()) {
             return pool.endpoints();
+        }
+        List<EndpointConfig> ofSuccessor = fromOffer(pool);
+        if (ofSuccessor != null) {
+            return ofSuccessor;
         }
         SequencedMap<EndpointAddress, EndpointConfig> all = new LinkedHashMap<>();
         pool.endpoints().forEach(endpoint -> all.put(endpoint.address(), endpoint));

@@ -13,6 +13,7 @@
  *   <li>{@code activation}: counts the requests of scaled pools, and queues them while a pool is scaled to zero.
  *   <li>{@code control}: the fleet-wide control loop and its state in the store.
  *   <li>{@code actuator}: applies decisions to local processes, Kubernetes workloads or a user-defined command.
+ *   <li>{@code handover}: keeps the scaled pools of a replaced process working until it has drained.
  * </ul>
  *
  * <pre>{@code

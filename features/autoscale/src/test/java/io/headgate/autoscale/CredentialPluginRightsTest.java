@@ -51,6 +51,7 @@ final class CredentialPluginRightsTest {
                 InetAddress.getLoopbackAddress(),
                 directory,
                 directory,
+                "node",
                 /* waits= */ false,
                 new EventLog(InstantSource.system()),
                 _ -> Map.of(),

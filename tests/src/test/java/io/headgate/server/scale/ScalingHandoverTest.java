@@ -7,17 +7,10 @@ import io.headgate.server.testing.NodeProcess;
 import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,34 +21,17 @@ class ScalingHandoverTest {
     private final int web = FreePorts.next();
     private final int admin = FreePorts.next();
 
-    @AutoClose
-    private final HttpClient client =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-
     @TempDir
     Path directory;
 
     @Test
-    void theNewProcessStartsWithThePodsAndTheOldOneStopsWaiting() throws Exception {
+    void theNewProcessStartsWithThePods() throws Exception {
         try (var api = new FakeApiServer("shop");
                 NodeProcess node = start(api)) {
             node.await("ready:");
-            CompletableFuture<HttpResponse<String>> waiting = get(web, "/");
-            Await.until(
-                    () -> "a waiting request in " + node.said(),
-                    () -> get(admin, "/metrics")
-                            .join()
-                            .body()
-                            .contains("headgate_scaling_waiting{scaling=\"slow\"} 1"));
-
             NodeProcess.Answer answer = node.handOver();
             assertThat(answer.exitCode()).as(answer.err() + node.said()).isZero();
 
-            // Both the drain and max-wait are far longer than this wait.
-            Await.until(() -> "a response in " + node.said(), waiting::isDone);
-            assertThat(waiting.join().statusCode()).isEqualTo(503);
-            // The old process would wait for idle connections.
-            client.close();
             node.awaitEndOfThoseBefore();
             Await.until(node::said, () -> readyEvents(node).size() == 2);
             // The pod, but not the replica that is still starting.
@@ -83,7 +59,7 @@ class ScalingHandoverTest {
                 listeners: { web: { bind: "127.0.0.1:%d" } }
                 hosts:
                   api.example: { routes: [{ pool: api }] }
-                  "*": { routes: [{ pool: slow, timeout: 5m }] }
+                  "*": { routes: [{ pool: slow }] }
                 pools: { api: { endpoints: [] }, slow: { endpoints: [] } }
                 scaling:
                   api:
@@ -93,18 +69,11 @@ class ScalingHandoverTest {
                     actuator: { kubernetes: { deployment: api, service: api, kubeconfig: cluster.yaml } }
                   slow:
                     pool: slow
-                    min-replicas: 0
                     max-replicas: 1
                     replica: { requests: 16 }
-                    sleep: { max-wait: 5m }
                     actuator: { local: { command: [sleep, "300"] } }
                 """.formatted(admin, web));
         String data = directory.resolve("data").toString();
         return new NodeProcess(directory, Map.of(), List.of("run", file.toString(), "--workers", "1", "--data", data));
-    }
-
-    private CompletableFuture<HttpResponse<String>> get(int port, String path) {
-        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path));
-        return client.sendAsync(request.build(), BodyHandlers.ofString());
     }
 }

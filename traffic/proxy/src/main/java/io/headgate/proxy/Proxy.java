@@ -579,10 +579,23 @@ public final class Proxy implements AutoCloseable {
 
     /** Like {@link #drain}, but leaves WebSockets and other tunnels open for {@link #drainTunnels}. */
     public synchronized boolean drainRequests(Duration timeout) throws InterruptedException {
+        beginDrain();
+        return awaitDrained(timeout) || closeRequests();
+    }
+
+    /**
+     * The first step of {@link #drainRequests}, for a caller that keeps changing the endpoints of pools during the
+     * drain. {@link #awaitDrained} and {@link #closeRequests} follow.
+     */
+    public synchronized void beginDrain() {
         onEachWorker(ProxyWorker::closeListenSockets);
         sockets.files().retain(List.of());
         onEachWorker(ProxyWorker::drain);
-        return awaitDrained(timeout) || !goAway(connection -> !connection.isTunnel());
+    }
+
+    /** Closes all connections except tunnels, and returns whether none had a request in flight. */
+    public synchronized boolean closeRequests() {
+        return !goAway(connection -> !connection.isTunnel());
     }
 
     /**
@@ -605,7 +618,7 @@ public final class Proxy implements AutoCloseable {
     }
 
     /** Returns whether all connections closed within the timeout. */
-    private boolean awaitDrained(Duration timeout) throws InterruptedException {
+    public boolean awaitDrained(Duration timeout) throws InterruptedException {
         CountDownLatch busy = new CountDownLatch(workers.size());
         onEachWorker(worker -> worker.whenDrained(busy::countDown));
         return busy.await(timeout.toNanos(), TimeUnit.NANOSECONDS);

@@ -36,7 +36,7 @@ final class ActivationQueue {
                     .withDetail("the pool was scaled to zero externally, so autoscaling is paused"));
     private static final FilterResult ABANDONED_RESPONSE = new FilterResult.Respond(LocalResponse.error(503, ASLEEP)
             .with("retry-after", "1")
-            .withDetail("the pool has no replica, and this process has been replaced"));
+            .withDetail("the pool has no replica, and this process is exiting"));
 
     private final String pool;
     private final @Nullable String site;
@@ -56,7 +56,7 @@ final class ActivationQueue {
     /** Whether the pool was set to zero externally, so that no request can wake it. Written like {@link #isOpen}. */
     private volatile boolean isPaused;
 
-    /** Whether the process has been replaced, so that a closed queue never opens again. */
+    /** Whether no process will start a replica for this one's requests any more. */
     private volatile boolean isAbandoned;
 
     /** As {@link #isOpen}. */
@@ -142,8 +142,15 @@ final class ActivationQueue {
         return isNew;
     }
 
-    void abandon() {
-        isAbandoned = true;
+    boolean isPaused() {
+        return isPaused;
+    }
+
+    /** Returns whether the queue was not abandoned before, so that requests may still be waiting. */
+    boolean abandon(boolean isFromNowOn) {
+        boolean isNew = isFromNowOn && !isAbandoned;
+        isAbandoned = isFromNowOn;
+        return isNew;
     }
 
     /**

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -174,6 +175,7 @@ public final class ActivationQueues implements FilterProvider {
     public void serve(Configuration now) {
         List<ScalingConfig> scaled = now.all(ObjectKind.SCALING);
         Set<String> tiedNow = scaled.isEmpty() ? Set.of() : tiedPools(now);
+        List<ActivationQueue> removed;
         synchronized (this) {
             tied = tiedNow;
             Set<String> names = new HashSet<>();
@@ -190,8 +192,19 @@ public final class ActivationQueues implements FilterProvider {
             served = now.pools().stream()
                     .filter(pool -> names.contains(pool.name()))
                     .collect(Collectors.toMap(PoolConfig::name, pool -> pool));
+            removed = doors.values().stream()
+                    .filter(door -> !names.contains(door.name()))
+                    .toList();
             doors.keySet().retainAll(names);
             emptied.retainAll(names);
+        }
+        // Their requests go to the endpoints that the pool has without scaling.
+        Proxy to = connected();
+        for (ActivationQueue door : removed) {
+            door.open(true);
+            if (to != null) {
+                to.admit(ActivationQueue.queue(door.name()));
+            }
         }
         openReady();
     }
@@ -234,18 +247,43 @@ public final class ActivationQueues implements FilterProvider {
         }
     }
 
+    /** Returns the names of the paused queues. */
+    public Set<String> paused() {
+        return all().stream()
+                .filter(ActivationQueue::isPaused)
+                .map(ActivationQueue::name)
+                .collect(Collectors.toSet());
+    }
+
     /**
-     * Ends all waiting, because this process has been replaced and its pools get no more replicas. Clients can retry
-     * with the new process at once, instead of after {@code max-wait}. Not for an event loop.
+     * Sets the pools that get no more replicas, because this process is exiting. Their waiting requests fail at once,
+     * instead of after {@code max-wait}. Not for an event loop.
      */
-    public void abandon() {
+    public void abandon(Predicate<String> pools) {
         Proxy to = connected();
         for (ActivationQueue door : all()) {
-            door.abandon();
-            if (to != null) {
+            if (door.abandon(pools.test(door.pool())) && to != null) {
                 to.admit(ActivationQueue.queue(door.name()));
             }
         }
+    }
+
+    /** Returns whether a request waits for a replica. */
+    public boolean hasWaitingRequests() {
+        return all().stream().anyMatch(door -> door.counts().waiting() > 0);
+    }
+
+    /** Returns the names of the served pools that are scaled. */
+    public synchronized Set<String> scaledPools() {
+        return Set.copyOf(served.keySet());
+    }
+
+    /** Returns the identifiers of their endpoints. */
+    public synchronized Set<String> servedEndpoints() {
+        return served.values().stream()
+                .flatMap(pool -> pool.endpoints().stream())
+                .map(EndpointConfig::id)
+                .collect(Collectors.toSet());
     }
 
     private synchronized @Nullable Proxy connected() {

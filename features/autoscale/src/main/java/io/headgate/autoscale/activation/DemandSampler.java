@@ -32,6 +32,9 @@ public final class DemandSampler {
     private final Semaphore news;
     private final SupervisedTask task;
 
+    /** Written by any thread, read by the task. */
+    private volatile Map<String, QueueLoad> otherProcesses = Map.of();
+
     // Confined to the task.
     private long refused;
     private long toldMillis;
@@ -57,13 +60,36 @@ public final class DemandSampler {
         task.wake();
     }
 
+    /** Counts the load of the node's replaced processes as its own from now on, by queue. */
+    public void addOtherProcesses(Map<String, QueueLoad> loads) {
+        otherProcesses = Map.copyOf(loads);
+    }
+
+    /** Returns the current load of this process, by queue. */
+    public Map<String, QueueLoad> ownLoads() {
+        Map<String, QueueLoad> loads = new TreeMap<>();
+        for (ActivationQueue door : doors.all()) {
+            PoolLoadMeter.Counts counts = door.counts();
+            PoolLoad sampled = use(door.name());
+            // While requests are in flight, the time would change with every sample.
+            long lastMillis = sampled == null || counts.inProgress() > 0 ? 0 : sampled.lastMillis();
+            loads.put(door.name(), new QueueLoad(counts.inProgress(), counts.waiting(), lastMillis));
+        }
+        return loads;
+    }
+
     private Duration sample() throws InterruptedException {
         long nowMillis = clock.millis();
         long refusedNow = 0;
         boolean isWaitedFor = false;
         for (ActivationQueue door : doors.all()) {
-            PoolLoadMeter.Counts counts = door.counts();
-            meters.computeIfAbsent(door.name(), _ -> new PoolLoadMeter()).sample(counts, nowMillis);
+            QueueLoad others = otherProcesses.getOrDefault(door.name(), QueueLoad.NONE);
+            PoolLoadMeter.Counts counts = door.counts().plus(others);
+            PoolLoadMeter meter = meters.getOrDefault(door.name(), new PoolLoadMeter());
+            meter.usedAt(others.lastMillis());
+            meter.sample(counts, nowMillis);
+            // Only now, because a meter without a sample reports an idle pool.
+            meters.put(door.name(), meter);
             refusedNow += counts.refused();
             isWaitedFor |= counts.waiting() > 0;
         }

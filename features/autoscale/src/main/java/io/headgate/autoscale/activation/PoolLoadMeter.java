@@ -33,7 +33,16 @@ final class PoolLoadMeter {
      *
      * @param inProgress those that wait included
      */
-    record Counts(long admitted, long inProgress, long waiting, long refused, long overQuota) {}
+    record Counts(long admitted, long inProgress, long waiting, long refused, long overQuota) {
+        Counts plus(QueueLoad other) {
+            return new Counts(admitted, inProgress + other.inProgress(), waiting + other.waiting(), refused, overQuota);
+        }
+    }
+
+    /** Records a request to another process of the node. */
+    synchronized void usedAt(long millis) {
+        lastMillis = Math.max(lastMillis, millis);
+    }
 
     synchronized void sample(Counts counts, long nowMillis) {
         long now = Math.floorDiv(nowMillis, MINUTE_MILLIS);

@@ -14,21 +14,17 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies each scaling decision by running a user-defined command once. The next leader runs the command again if it
- * cannot know that it finished. Confined to the controller thread.
+ * Applies each scaling decision by running a user-defined command once. A leader on another node runs the command
+ * again if it cannot know that it finished. Confined to the controller thread.
  */
 public final class CommandActuator implements Actuator {
     private final Path folder;
+    private final CommandLedger ledger;
     private final BiPredicate<ScalingPlan, ScalingDecision> isReady;
     private final BiFunction<ScalingPlan, ScalingDecision, @Nullable Integer> readyReplicas;
     private final Runnable changed;
     private ScalingPlan plan;
     private Exec command;
-    /** The order that {@link #run} is for; -1 before the first. */
-    private long begun = -1;
-
-    private @Nullable ScalingCommandRun run;
-
     /**
      * Creates the actuator without running a command.
      *
@@ -41,12 +37,14 @@ public final class CommandActuator implements Actuator {
             ScalingPlan plan,
             Exec command,
             Path folder,
+            CommandLedger ledger,
             BiPredicate<ScalingPlan, ScalingDecision> isReady,
             BiFunction<ScalingPlan, ScalingDecision, @Nullable Integer> readyReplicas,
             Runnable changed) {
         this.plan = plan;
         this.command = command;
         this.folder = folder;
+        this.ledger = ledger;
         this.isReady = isReady;
         this.readyReplicas = readyReplicas;
         this.changed = changed;
@@ -67,15 +65,8 @@ public final class CommandActuator implements Actuator {
         if (!order.isUnderWay()) {
             return ActuationStatus.DONE;
         }
-        ScalingCommandRun its = run;
-        if (its == null || order.number() > begun) {
-            close();
-            begun = order.number();
-            its = begin(order);
-            run = its;
-        }
-        ScalingCommandRun.Result result = its.result();
-        if (result == null) {
+        CommandLedger.Entry result = ledger.run(plan.name(), order.number(), () -> begin(order));
+        if (!result.hasEnded()) {
             return ActuationStatus.WORKING;
         }
         if (result.problem() != null) {
@@ -115,8 +106,6 @@ public final class CommandActuator implements Actuator {
 
     @Override
     public void close() {
-        if (run != null) {
-            run.close();
-        }
+        ledger.forget(plan.name());
     }
 }

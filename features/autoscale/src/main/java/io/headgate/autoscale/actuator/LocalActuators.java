@@ -5,6 +5,8 @@ import io.headgate.autoscale.control.Actuator;
 import io.headgate.autoscale.control.ReplicaEndpoint;
 import io.headgate.autoscale.control.ScalingPlan;
 import io.headgate.base.AddressText;
+import io.headgate.configuration.model.EndpointAddress;
+import io.headgate.configuration.model.EndpointConfig;
 import io.headgate.configuration.model.ScalingConfig.Actuator.Local;
 import io.headgate.subprocess.ProcessFamily;
 import java.net.InetSocketAddress;
@@ -48,8 +50,8 @@ public final class LocalActuators {
         this.changed = changed;
     }
 
-    /** The owner of a replica that only has to stop. Its configuration is unknown. */
-    private static final class NoTarget implements ReplicaProcess.Owner {
+    /** The owner of a replica that only has to stop. Its pool is unknown, but a replaced process may still use it. */
+    private final class NoTarget implements ReplicaProcess.Owner {
         @Override
         public boolean answers(InetSocketAddress address) {
             return false;
@@ -57,7 +59,8 @@ public final class LocalActuators {
 
         @Override
         public boolean isUsed(InetSocketAddress address) {
-            return false;
+            var endpoint = new EndpointAddress(AddressText.expanded(address.getAddress()), address.getPort());
+            return isUsed.test("", EndpointConfig.id(endpoint, /* site= */ null));
         }
 
         @Override

@@ -204,11 +204,12 @@ final class ReplicaProcess {
 
     private void step() {
         ReplicaRun current = run;
+        Goal wanted = goal;
         boolean shouldRun = policy.shouldRun();
         Observation seen = current == null
                 ? new Observation(Liveness.EXITED, /* answers= */ false, /* isUsed= */ false)
-                : observe(current);
-        Action action = policy.step(seen, goal, System.nanoTime());
+                : observe(current, wanted);
+        Action action = policy.step(seen, wanted, System.nanoTime());
         if (current != null && shouldRun && !seen.isAlive()) {
             fail("replica " + name() + " " + current.describeExit()
                     + (policy.failures() > 1 ? " (" + policy.failures() + " exits in a row)" : "")
@@ -231,7 +232,7 @@ final class ReplicaProcess {
         };
     }
 
-    private Observation observe(ReplicaRun current) {
+    private Observation observe(ReplicaRun current, Goal wanted) {
         Stage stage = policy.stage();
         if (stage == Stage.CLEANING || stage == Stage.STOPPING) {
             return new Observation(current.checkStopping(), /* answers= */ false, /* isUsed= */ false);
@@ -246,7 +247,7 @@ final class ReplicaProcess {
         return new Observation(
                 liveness,
                 isAlive && stage == Stage.STARTING && owner.answers(address),
-                isAlive && stage == Stage.LEAVING && owner.isUsed(address));
+                isAlive && wanted == Goal.END && owner.isUsed(address));
     }
 
     private void publishServing() {

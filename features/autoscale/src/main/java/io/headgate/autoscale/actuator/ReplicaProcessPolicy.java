@@ -157,7 +157,10 @@ final class ReplicaProcessPolicy {
             return exited(seen, nowNanos);
         }
         if (goal == Goal.END) {
-            return enter(Stage.STOPPING, Action.TERMINATE, nowNanos);
+            // An adopted replica may have requests in flight before its first check.
+            return seen.isUsed()
+                    ? enter(Stage.LEAVING, Action.NOTHING, nowNanos)
+                    : enter(Stage.STOPPING, Action.TERMINATE, nowNanos);
         }
         return seen.answers() ? enter(Stage.SERVING, Action.NOTHING, nowNanos) : Action.NOTHING;
     }

@@ -8,8 +8,10 @@ import io.headgate.component.StatusRows;
 import io.headgate.configuration.filter.spi.FilterProvider;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.fleet.leader.SingletonController;
+import io.headgate.handover.HandoverClient;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.route.ProxySnapshot;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -18,6 +20,9 @@ import java.util.List;
  */
 public final class AutoscalingComponent implements NodeComponent {
     private final Autoscaler autoscaler;
+
+    /** Written by the handover thread, read by the controller's. */
+    private volatile boolean isReplaced;
 
     public AutoscalingComponent(Autoscaler autoscaler, Proxy proxy) {
         this.autoscaler = autoscaler;
@@ -31,7 +36,7 @@ public final class AutoscalingComponent implements NodeComponent {
 
     @Override
     public List<SingletonController<?>> controllers() {
-        return List.of(autoscaler.loop());
+        return List.of(new NodeBoundController<>(autoscaler.loop(), () -> isReplaced));
     }
 
     @Override
@@ -92,12 +97,43 @@ public final class AutoscalingComponent implements NodeComponent {
     }
 
     @Override
+    public void inherit(HandoverClient predecessor) {
+        autoscaler.inherit(predecessor.process());
+    }
+
+    @Override
+    public void saveForHandover() {
+        autoscaler.saveForHandover();
+    }
+
+    @Override
+    public void cancelHandover() {
+        autoscaler.cancelHandover();
+    }
+
+    @Override
     public void release() {
+        isReplaced = true;
         autoscaler.leave();
     }
 
     @Override
     public void takeOver() {
         autoscaler.begin();
+    }
+
+    @Override
+    public void beginDrain() {
+        autoscaler.beginDrain();
+    }
+
+    @Override
+    public boolean drain(Duration timeout) throws InterruptedException {
+        return autoscaler.drain(timeout);
+    }
+
+    @Override
+    public void close() {
+        autoscaler.disconnect();
     }
 }

@@ -19,6 +19,17 @@ class ReplicaProcessPolicyTest {
     private static final long SECOND = 1_000 * MILLI;
     private static final long GRACE = 50 * MILLI;
 
+    @Test
+    void anAdoptedReplicaIsNotStoppedUnderTheRequestsOfTheOldProcess() {
+        var policy = new ReplicaProcessPolicy(GRACE, SECOND, /* isRunning= */ true, 0);
+        var used = new Observation(Liveness.ALIVE, /* answers= */ true, /* isUsed= */ true);
+        var idle = new Observation(Liveness.ALIVE, /* answers= */ true, /* isUsed= */ false);
+
+        assertThat(policy.step(used, Goal.END, 0)).isEqualTo(Action.NOTHING);
+        assertThat(policy.step(used, Goal.END, SECOND)).isEqualTo(Action.NOTHING);
+        assertThat(policy.step(idle, Goal.END, 2 * SECOND)).isEqualTo(Action.TERMINATE);
+    }
+
     /** The replica ignores SIGTERM, may exit or leave orphans at any time, and its clients come and go. */
     @HegelTest
     void noReplicaIsStartedTwiceLeakedOrStoppedUnderItsClients(TestCase tc) {
