@@ -58,6 +58,12 @@ final class TraceFormatOptions {
     private TraceHints.@Nullable DateOrder dateOrder;
 
     @Option(
+            names = "--time-format",
+            paramLabel = "FORMAT",
+            description = "Meaning of times such as 2026011514: unix or compact. Needed only if they are ambiguous.")
+    private TraceHints.@Nullable TimeFormat timeFormat;
+
+    @Option(
             names = "--time-zone",
             paramLabel = "ZONE",
             description = "Zone of times that have none, such as Europe/Berlin or +02:00 (default: UTC).")
@@ -75,6 +81,7 @@ final class TraceFormatOptions {
             var hints = new TraceHints(
                     decimal == null ? null : decimal.mark,
                     dateOrder,
+                    timeFormat,
                     zone == null ? null : ZoneId.of(zone),
                     timeColumns,
                     valueColumns,

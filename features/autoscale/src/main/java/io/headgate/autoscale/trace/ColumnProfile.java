@@ -53,6 +53,7 @@ final class ColumnProfile {
 
     private int epochs;
     private int smallTimes;
+    private int compactDays;
 
     /** Among the texts. */
     private int dates;
@@ -99,16 +100,19 @@ final class ColumnProfile {
         if (TraceQuantity.isUnknown(cell)) {
             return;
         }
-        long millis = time.parse(row, index);
+        boolean isAddress = IP_ADDRESS.matcher(cell).matches();
+        long millis = isAddress ? TraceTimeParser.NONE : time.parse(row, index);
         boolean isTime = millis != TraceTimeParser.NONE;
         millis = isTime ? millis : time.parseTimeOfDay(row, index);
         if (millis != TraceTimeParser.NONE) {
             times.accept(millis);
         }
-        TraceQuantity quantity = IP_ADDRESS.matcher(cell).matches() ? null : TraceQuantity.of(cell);
-        if (quantity != null) {
-            plainNumbers += quantity.unit().isPlain() ? 1 : 0;
-            numbersWithUnit += quantity.unit().isPlain() ? 0 : 1;
+        TraceQuantity quantity = isAddress ? null : TraceQuantity.of(cell);
+        if (quantity != null || (isTime && time.needsFormat())) {
+            boolean isPlain = quantity == null || quantity.unit().isPlain();
+            plainNumbers += isPlain ? 1 : 0;
+            numbersWithUnit += isPlain ? 0 : 1;
+            compactDays += isTime && time.isCompactDay() ? 1 : 0;
             epochs += isTime && time.form() == Form.EPOCH ? 1 : 0;
             smallTimes += isTime && time.form() == Form.SMALL_NUMBER ? 1 : 0;
         } else if (isTime) {
@@ -211,6 +215,11 @@ final class ColumnProfile {
 
     boolean hasSmallTimes() {
         return mostAre(smallTimes);
+    }
+
+    /** Whether it has numbers such as 20260115, which are dates without a time of day if they are times at all. */
+    boolean hasCompactDays() {
+        return mostAre(compactDays);
     }
 
     boolean hasTimesOfDay() {

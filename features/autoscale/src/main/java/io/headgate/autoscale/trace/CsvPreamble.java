@@ -43,7 +43,7 @@ record CsvPreamble(long firstLine, List<String> headings, List<String> units) {
         while (above.size() <= MOST_TITLES && run < LONGEST_RUN && rows.next()) {
             int timeCell = timeCell(rows, time, timeHeadings, hints);
             if (timeCell < 0) {
-                checkNotASample(rows);
+                checkNotASample(rows, timeHeadings);
                 // The first row may have headings, but the second should be data.
                 noTime = above.size() <= 1 ? rows.place(0) : noTime;
                 List<String> cells = rows.allCells();
@@ -92,8 +92,11 @@ record CsvPreamble(long firstLine, List<String> headings, List<String> units) {
         return IntStream.range(0, row.cells()).anyMatch(i -> i != except && TraceQuantity.of(row.cell(i)) != null);
     }
 
-    private static void checkNotASample(CsvReader row) throws TraceException {
+    private static void checkNotASample(CsvReader row, BitSet timeHeadings) throws TraceException {
         for (int i = 0; i < row.cells(); i++) {
+            if (timeHeadings.get(i) && SpreadsheetNumber.isRounded(row.cell(i))) {
+                throw row.error(i, row.excerpt(i) + SpreadsheetNumber.ROUNDED);
+            }
             if (LIKE_A_TIME.matcher(row.cell(i)).matches() && hasNumber(row, i)) {
                 throw row.error(
                         i, row.excerpt(i) + " is not a valid time (expected: " + TraceTimeParser.EXPECTED + ")");

@@ -1,14 +1,15 @@
 package io.headgate.autoscale.trace;
 
 import io.headgate.autoscale.trace.TraceHints.DateOrder;
+import io.headgate.autoscale.trace.TraceHints.TimeFormat;
 import io.headgate.autoscale.trace.TraceTimeParser.Form;
 import java.io.IOException;
 import java.time.ZoneId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the time of CSV rows from one or two columns. The order of a date's fields is detected when the first date
- * needs it. Confined to its owner.
+ * Parses the time of CSV rows from one or two columns. The order of a date's fields, and the format of numbers, are
+ * detected when the first cell needs them. Confined to its owner.
  */
 final class CsvTimes {
     private final TimeColumns columns;
@@ -16,6 +17,8 @@ final class CsvTimes {
     private final @Nullable ZoneId zone;
 
     private @Nullable DateOrder order;
+    private @Nullable TimeFormat format;
+    private boolean hasSeenNumber;
     private TraceTimeParser parser;
     private boolean hasLocalTimes;
 
@@ -24,7 +27,8 @@ final class CsvTimes {
         column = columns.time().index();
         zone = hints.zone();
         order = hints.dateOrder();
-        parser = new TraceTimeParser(order);
+        format = hints.timeFormat();
+        parser = new TraceTimeParser(order, format);
     }
 
     /** Milliseconds since 1970, with a local time taken as UTC; {@link TraceTimeParser#NONE} if it is invalid. */
@@ -32,7 +36,14 @@ final class CsvTimes {
         long millis = parser.parse(row, column);
         if (order == null && millis != TraceTimeParser.NONE && parser.needsOrder()) {
             order = DateOrderDetector.detect(row, column);
-            parser = new TraceTimeParser(order);
+            parser = new TraceTimeParser(order, format);
+            millis = parser.parse(row, column);
+        }
+        if (!hasSeenNumber && parser.needsFormat()) {
+            hasSeenNumber = true;
+            checkPrecision(row);
+            format = format == null ? detectFormat(row) : format;
+            parser = new TraceTimeParser(order, format);
             millis = parser.parse(row, column);
         }
         if (millis == TraceTimeParser.NONE
@@ -53,12 +64,49 @@ final class CsvTimes {
         return millis;
     }
 
+    private TimeFormat detectFormat(CsvReader first) throws IOException {
+        var detector = new TimeFormatDetector();
+        try (CsvReader rows = first.reopen()) {
+            while (detector.wantsMore() && rows.next()) {
+                if (column < rows.cells()) {
+                    long _ = parser.parse(rows, column);
+                    if (parser.needsFormat()) {
+                        detector.add(parser.readings());
+                    }
+                }
+            }
+        }
+        return detector.decide(first.place(column));
+    }
+
+    /** Rejects a column of numbers with exponents, unless one of them shows that they are not rounded. */
+    private void checkPrecision(CsvReader first) throws IOException {
+        if (SpreadsheetNumber.of(first.cell(column)) == null) {
+            return;
+        }
+        try (CsvReader rows = first.reopen()) {
+            while (rows.next()) {
+                SpreadsheetNumber number = column < rows.cells() ? SpreadsheetNumber.of(rows.cell(column)) : null;
+                if (number != null && number.isPrecise()) {
+                    return;
+                }
+            }
+        }
+        throw first.error(column, first.excerpt(column) + SpreadsheetNumber.ROUNDED);
+    }
+
     /** The error for a row for which {@link #parse} has returned no time. */
     TraceException invalid(CsvReader row) {
-        String expected = order != null && parser.needsOrder()
-                ? "a date as " + order.fields() + "; see --date-order"
-                : TraceTimeParser.EXPECTED;
         String cell = row.excerpt(column);
+        if (SpreadsheetNumber.isRounded(cell)) {
+            return row.error(column, cell + SpreadsheetNumber.ROUNDED);
+        }
+        String expected = TraceTimeParser.EXPECTED;
+        if (order != null && parser.needsOrder()) {
+            expected = "a date as " + order.fields() + "; see --date-order";
+        } else if (format != null && parser.needsFormat()) {
+            expected = format.expected();
+        }
         return row.error(
                 column,
                 (cell.isEmpty() ? "an empty cell" : cell) + " is not a valid time (expected: " + expected + ")");
@@ -89,6 +137,7 @@ final class CsvTimes {
     String describe() {
         return "time: " + columns.label()
                 + (order == null ? "" : " as " + order.fields())
+                + (hasSeenNumber && format == TimeFormat.COMPACT ? " as compact dates" : "")
                 + (!hasLocalTimes ? "" : zone == null ? ", taken as UTC" : ", in " + zone);
     }
 }

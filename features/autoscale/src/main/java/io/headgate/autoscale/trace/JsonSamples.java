@@ -4,6 +4,7 @@ import io.headgate.autoscale.trace.JsonTraceParser.Response;
 import io.headgate.autoscale.trace.JsonTraceParser.Series;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The series of a JSON trace, as named services. Unless the user has chosen labels, a service is named by CloudWatch's
@@ -19,6 +21,7 @@ import java.util.stream.Collectors;
  */
 final class JsonSamples implements SampleSource {
     private final String traceName;
+    private final @Nullable ZoneId zone;
     private final Response response;
     private final List<Series> series;
     private final List<String> namingLabels;
@@ -26,7 +29,8 @@ final class JsonSamples implements SampleSource {
     /** @param traceName names the service if no label does */
     JsonSamples(Path path, String traceName, TraceHints hints) throws IOException {
         this.traceName = traceName;
-        response = JsonTraceParser.parse(path);
+        response = JsonTraceParser.parse(path, hints);
+        zone = hints.zone();
         var start = new TracePlace(path.toString(), 1, 1);
         if (!hints.timeColumns().isEmpty()) {
             throw start.error("--time-column does not apply to JSON");
@@ -113,12 +117,13 @@ final class JsonSamples implements SampleSource {
 
     @Override
     public boolean hasLocalTimes() {
-        return false;
+        return response.hasLocalTimes();
     }
 
     @Override
     public String describe() {
         return "JSON of " + response.kind()
+                + (!hasLocalTimes() ? "" : " with compact dates" + (zone == null ? ", taken as UTC" : ", in " + zone))
                 + (namingLabels.isEmpty() ? "" : "; service names: " + TraceExcerpts.quotedList(namingLabels));
     }
 

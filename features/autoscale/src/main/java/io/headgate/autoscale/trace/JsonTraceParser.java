@@ -1,9 +1,8 @@
 package io.headgate.autoscale.trace;
 
+import io.headgate.autoscale.trace.TraceHints.TimeFormat;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -47,10 +46,11 @@ final class JsonTraceParser {
      * @param kind the API that it is from
      * @param unit empty if it has none
      */
-    record Response(String kind, List<Series> series, String unit, List<String> warnings) {}
+    record Response(String kind, List<Series> series, String unit, List<String> warnings, boolean hasLocalTimes) {}
 
     private final String file;
     private final JsonParser json;
+    private final JsonTimes timeParser;
 
     private final List<Series> series = new ArrayList<>();
     private final Map<String, Series> byId = new LinkedHashMap<>();
@@ -59,7 +59,8 @@ final class JsonTraceParser {
     private String unit = "";
     private long numbers;
 
-    private JsonTraceParser(String file, JsonParser json) {
+    private JsonTraceParser(String file, JsonParser json, JsonTimes timeParser) {
+        this.timeParser = timeParser;
         this.file = file;
         this.json = json;
     }
@@ -72,10 +73,17 @@ final class JsonTraceParser {
         }
     }
 
-    static Response parse(Path path) throws IOException {
+    static Response parse(Path path, TraceHints hints) throws IOException {
+        var times = new JsonTimes(hints.timeFormat(), hints.zone());
+        Response response = parse(path, times);
+        TimeFormat format = times.formatOfNextPass();
+        return format == null ? response : parse(path, new JsonTimes(format, hints.zone()));
+    }
+
+    private static Response parse(Path path, JsonTimes times) throws IOException {
         try (TraceText text = TraceText.open(path);
                 JsonParser json = new JsonMapper().createParser(text)) {
-            var parser = new JsonTraceParser(path.toString(), json);
+            var parser = new JsonTraceParser(path.toString(), json, times);
             try {
                 return parser.document();
             } catch (JacksonException e) {
@@ -99,7 +107,7 @@ final class JsonTraceParser {
         if (numbers == 0) {
             throw new TracePlace(file, 1, 1).error("the response has no samples. Check the query and its time range.");
         }
-        return new Response(kind, series, unit, List.copyOf(warnings));
+        return new Response(kind, series, unit, List.copyOf(warnings), timeParser.hasLocalTimes());
     }
 
     private void response() throws TraceException {
@@ -245,20 +253,10 @@ final class JsonTraceParser {
         return series.getLast();
     }
 
-    /** Seconds since 1970, or ISO 8601 with an offset. */
     private long time() throws TraceException {
         count();
-        try {
-            double millis = json.currentToken() == JsonToken.VALUE_STRING
-                    ? (double) OffsetDateTime.parse(text()).toInstant().toEpochMilli()
-                    : 1e3 * Double.parseDouble(text());
-            if (millis >= 0 && millis < 5e12) {
-                return Math.round(millis);
-            }
-        } catch (DateTimeParseException | NumberFormatException _) {
-            // Reported below.
-        }
-        throw error(TraceExcerpts.clipped(text()) + " (expected: seconds since 1970, or 2014-02-14T14:30:00Z)");
+        return timeParser.parse(
+                text(), json.currentToken() == JsonToken.VALUE_STRING, () -> place(json.currentTokenLocation()));
     }
 
     /** As in {@code scale record}, the infinity of a division by zero is unknown. */

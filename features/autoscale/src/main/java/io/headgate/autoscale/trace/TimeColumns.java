@@ -39,11 +39,13 @@ record TimeColumns(ColumnProfile time, @Nullable ColumnProfile timeOfDay) {
                 .findFirst()
                 .orElse(null);
         ColumnProfile time = chosen.isEmpty() ? best(columns, timeOfDay != null) : chosen.getFirst();
-        if (!time.hasDates() || time.hasDatesWithTime()) {
+        if (!time.hasCompactDays() && (!time.hasDates() || time.hasDatesWithTime())) {
             return new TimeColumns(time, null);
         }
         for (ColumnProfile column : columns) {
-            if (timeOfDay == null && chosen.isEmpty() && column.is(ColumnHeading.HOUR)) {
+            // As in 20260115,1430.
+            boolean isCompactTime = time.hasCompactDays() && !column.equals(time) && column.is(ColumnHeading.TIME);
+            if (timeOfDay == null && chosen.isEmpty() && (isCompactTime || column.is(ColumnHeading.HOUR))) {
                 throw column.error(column.label() + " seems to be part of the time. Write it as a time of day, such as"
                         + " 14:00, or use the date alone with --time-column.");
             }
@@ -79,6 +81,9 @@ record TimeColumns(ColumnProfile time, @Nullable ColumnProfile timeOfDay) {
     private static Rank rank(ColumnProfile column, boolean hasTimeOfDay) {
         if (column.hasDates() && !column.hasDatesWithTime() && !hasTimeOfDay) {
             return column.is(ColumnHeading.END) ? Rank.NUMBER_WITH_LIKELY_HEADING : Rank.DAY;
+        }
+        if (column.hasCompactDays() && column.is(ColumnHeading.TIME) && !hasTimeOfDay) {
+            return Rank.DAY;
         }
         boolean hasTimes = column.hasDates() || column.hasEpochs();
         if (column.is(ColumnHeading.TIME) && (hasTimes || column.hasSmallTimes())) {

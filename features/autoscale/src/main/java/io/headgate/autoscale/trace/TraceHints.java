@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * chosen by its heading or by its number, counted from 1.
  *
  * @param decimal the decimal separator
+ * @param timeFormat the meaning of times that are numbers
  * @param zone the zone of times that have none; the default is UTC
  * @param timeColumns the column with the time, or one with the date and one with the time of day
  * @param valueColumns the columns with load
@@ -18,12 +19,13 @@ import org.jspecify.annotations.Nullable;
 public record TraceHints(
         @Nullable Character decimal,
         @Nullable DateOrder dateOrder,
+        @Nullable TimeFormat timeFormat,
         @Nullable ZoneId zone,
         List<String> timeColumns,
         List<String> valueColumns,
         List<String> serviceColumns,
         @Nullable Duplicates duplicates) {
-    static final TraceHints NONE = new TraceHints(null, null, null, List.of(), List.of(), List.of(), null);
+    static final TraceHints NONE = new TraceHints(null, null, null, null, List.of(), List.of(), List.of(), null);
 
     /** As the only service column: no column names a service. */
     static final String NO_COLUMN = "none";
@@ -42,6 +44,25 @@ public record TraceHints(
 
         String fields() {
             return fields;
+        }
+    }
+
+    /** The meaning of a time such as {@code 2026011514}. */
+    public enum TimeFormat {
+        /** Seconds or their fractions since 1970. */
+        UNIX("Unix time"),
+        /** A date and time without separators. */
+        COMPACT("a compact date such as 2026011514");
+
+        private final String description;
+
+        TimeFormat(String description) {
+            this.description = description;
+        }
+
+        /** Returns what the error about an invalid time expects. */
+        String expected() {
+            return description + "; see --time-format";
         }
     }
 

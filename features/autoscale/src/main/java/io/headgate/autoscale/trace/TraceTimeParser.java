@@ -1,6 +1,7 @@
 package io.headgate.autoscale.trace;
 
 import io.headgate.autoscale.trace.TraceHints.DateOrder;
+import io.headgate.autoscale.trace.TraceHints.TimeFormat;
 import java.time.LocalDate;
 import java.time.Month;
 import java.time.Year;
@@ -29,6 +30,8 @@ final class TraceTimeParser {
     private static final long SERIAL_2000 = 36_526;
     private static final long SERIAL_2100 = 73_051;
 
+    private static final long FIRST_UNIX_SECOND = 100_000_000;
+
     private static final Pattern WEEKDAY = Pattern.compile("(?i)(mon|tue|wed|thu|fri|sat|sun)[a-z]*");
     private static final Pattern ORDINAL = Pattern.compile("(?i)|st|nd|rd|th");
 
@@ -47,11 +50,11 @@ final class TraceTimeParser {
 
     /** The notation of a time. */
     enum Form {
-        /** Seconds or their fractions since 1970. */
+        /** Seconds or their fractions since 1970, or a compact date in the same range. */
         EPOCH,
         /**
-         * A spreadsheet's day number, a date and time without separators, or Unix time before September 2001. Loads are
-         * often in this range too.
+         * A spreadsheet's day number or formatted number, any other compact date, or Unix time before September 2001.
+         * Loads are often in this range too.
          */
         SMALL_NUMBER,
         DATE,
@@ -59,6 +62,7 @@ final class TraceTimeParser {
     }
 
     private final @Nullable DateOrder order;
+    private final @Nullable TimeFormat format;
 
     private char[] text = {};
     private int at;
@@ -68,14 +72,26 @@ final class TraceTimeParser {
     private boolean hasZone;
     private boolean needsOrder;
 
+    /** The whole part of a time that is a long number, or else {@link #NONE}; and its two meanings. */
+    private long number = NONE;
+
+    private long unixMillis;
+    private long compactMillis;
+
     /** The last valid date, which most rows share. */
     private int dateKey = -1;
 
     private long dateMillis;
 
-    /** @param order null to accept a date that is valid in any order; its value is then meaningless */
+    /** Creates a parser that accepts a number in either format, and prefers the compact date. */
     TraceTimeParser(@Nullable DateOrder order) {
+        this(order, /* format= */ null);
+    }
+
+    /** @param order null to accept a date that is valid in any order; its value is then meaningless */
+    TraceTimeParser(@Nullable DateOrder order, @Nullable TimeFormat format) {
         this.order = order;
+        this.format = format;
     }
 
     Form form() {
@@ -91,6 +107,21 @@ final class TraceTimeParser {
         return needsOrder;
     }
 
+    /** Whether the text was a long number, valid or not, whose meaning depends on the format of its column. */
+    boolean needsFormat() {
+        return number != NONE;
+    }
+
+    /** Whether it was a compact date without a time of day. */
+    boolean isCompactDay() {
+        return needsFormat() && compactMillis != NONE && number < FIRST_UNIX_SECOND;
+    }
+
+    /** Both meanings of such a number. Only for a parser without a format. */
+    TimeFormatDetector.Readings readings() {
+        return new TimeFormatDetector.Readings(number, unixMillis, compactMillis);
+    }
+
     /** The date as it is written, in days since 1970. */
     long day() {
         return dateMillis / DAY;
@@ -99,9 +130,38 @@ final class TraceTimeParser {
     /** Milliseconds since 1970, or {@link #NONE}. */
     long parse(CsvReader row, int cell) {
         start(row, cell);
+        return parseAnyNotation();
+    }
+
+    /** Like {@link #parse(CsvReader, int)}, for the text of a JSON value. */
+    long parse(String value) {
+        start(value);
+        return parseAnyNotation();
+    }
+
+    private long parseAnyNotation() {
+        int start = at;
+        long millis = parseTime();
+        SpreadsheetNumber formatted =
+                millis == NONE ? SpreadsheetNumber.of(new String(text, start, end - start)) : null;
+        if (formatted == null || formatted.isRounded()) {
+            return millis;
+        }
+        start(formatted.digits());
+        millis = parseTime();
+        form = Form.SMALL_NUMBER;
+        return millis;
+    }
+
+    private long parseTime() {
         needsOrder = false;
+        number = NONE;
         int start = at;
         int first = number(1, 4);
+        if (at - start == 8 && end - at > 2 && "Tt_ -".indexOf(text[at]) >= 0) {
+            at = start;
+            return compactDateAndTime();
+        }
         if (at - start > 4) {
             at = start;
             return count();
@@ -121,6 +181,13 @@ final class TraceTimeParser {
     long parseTimeOfDay(CsvReader row, int cell) {
         start(row, cell);
         return timeOfDay(/* allowsDots= */ false);
+    }
+
+    private void start(String value) {
+        text = value.toCharArray();
+        at = 0;
+        end = text.length;
+        hasZone = false;
     }
 
     private void start(CsvReader row, int cell) {
@@ -292,48 +359,91 @@ final class TraceTimeParser {
         return at == start ? -1 : millis;
     }
 
-    /** Unix time is accepted from 1973 to 2128, so its magnitude tells its unit. */
+    /** A time that is a number. */
     private long count() {
+        int start = at;
         long whole = 0;
         for (int digits = 0; isDigit(at) && digits < 19; digits++) {
             whole = 10 * whole + text[at++] - '0';
         }
-        long compact = at == end ? compact(whole) : NONE;
-        if (compact != NONE) {
-            form = Form.SMALL_NUMBER;
-            return compact;
+        int digits = at - start;
+        if (digits == 14 && at < end && !is('.') && !is(',')) {
+            return withZone(compact(whole, digits, 0));
         }
         boolean hasFraction = (skip('.') || skip(',')) && at < end;
         if (whole >= SERIAL_2000 && whole < SERIAL_2100) {
             return serial(whole, hasFraction);
         }
         int fraction = hasFraction ? millis() : 0;
-        if (at != end || whole < 0) {
+        if (at != end || whole < 0 || digits < 8) {
             return NONE;
         }
-        hasZone = true;
+        number = whole;
+        unixMillis = unix(whole, fraction);
+        compactMillis = format == TimeFormat.UNIX ? NONE : compact(whole, digits, fraction);
+        hasZone = format == TimeFormat.UNIX || (format == null && compactMillis == NONE);
+        form = unixMillis >= 1_000_000_000 * SECOND ? Form.EPOCH : Form.SMALL_NUMBER;
+        return hasZone ? unixMillis : compactMillis;
+    }
+
+    /** Unix time is accepted from 1973 to 2128, so its magnitude determines its unit. */
+    private static long unix(long whole, int fractionMillis) {
         for (long perSecond = 1; perSecond <= 1_000_000_000; perSecond *= 1_000) {
-            if (whole >= 100_000_000 * perSecond && whole / perSecond < 5_000_000_000L) {
-                form = whole / perSecond < 1_000_000_000 ? Form.SMALL_NUMBER : Form.EPOCH;
-                return perSecond == 1 ? whole * SECOND + fraction : whole / (perSecond / SECOND);
+            if (whole >= FIRST_UNIX_SECOND * perSecond && whole / perSecond < 5_000_000_000L) {
+                return perSecond == 1 ? whole * SECOND + fractionMillis : whole / (perSecond / SECOND);
             }
         }
         return NONE;
     }
 
-    /** {@code 202601151430} or {@code 20260115143000}, in this century. As Unix time, the former would be in 1976. */
-    private long compact(long number) {
-        long digits = number < 1_000_000_000_000L ? 100 * number : number;
-        if (digits / 1_000_000_000_000L != 20) {
-            return NONE;
-        }
-        int date = (int) (digits / 1_000_000);
-        long hour = digits / 10_000 % 100;
-        long minute = digits / 100 % 100;
-        long second = digits % 100;
-        return hour < 24 && minute < 60 && second < 60 && setDate(date / 10_000, date / 100 % 100, date % 100)
-                ? dateMillis + hour * HOUR + minute * MINUTE + second * SECOND
+    /** {@code yyyyMMdd}, then optionally {@code HH}, {@code mm}, {@code ss} and {@code SSS}; from 1970 to 2099. */
+    private long compact(long whole, int digits, int fractionMillis) {
+        long full = switch (digits) {
+            case 8 -> whole * 1_000_000_000;
+            case 10 -> whole * 10_000_000;
+            case 12 -> whole * 100_000;
+            case 14 -> whole * 1_000 + fractionMillis;
+            case 17 -> whole;
+            default -> 0;
+        };
+        int date = (int) (full / 1_000_000_000);
+        long hour = full / 10_000_000 % 100;
+        long minute = full / 100_000 % 100;
+        long millis = full % 100_000;
+        boolean isValid = (digits == 14 || fractionMillis == 0) && hour < 24 && minute < 60 && millis < MINUTE;
+        return isValid
+                        && date >= 1970_00_00
+                        && date < 2100_00_00
+                        && setDate(date / 10_000, date / 100 % 100, date % 100)
+                ? dateMillis + hour * HOUR + minute * MINUTE + millis
                 : NONE;
+    }
+
+    /** {@code 20260115T1430}, {@code 20260115_143000.250} or {@code 20260115 14:30}, with an optional zone. */
+    private long compactDateAndTime() {
+        long whole = number(8, 8);
+        int start = ++at;
+        if (number(1, 2) >= 0 && is(':')) {
+            at = start;
+            long day = compact(whole, 8, 0);
+            long millis = timeOfDay(/* allowsDots= */ false);
+            form = Form.DATE_AND_TIME;
+            return day == NONE || millis == NONE ? NONE : day + millis;
+        }
+        for (at = start; isDigit(at) && at - start < 9; at++) {
+            whole = 10 * whole + text[at] - '0';
+        }
+        int digits = 8 + at - start;
+        int fraction = digits == 14 && (skip('.') || skip(',') || skip('_')) ? millis() : 0;
+        return digits == 8 || fraction < 0 ? NONE : withZone(compact(whole, digits, fraction));
+    }
+
+    /** Applies the zone that follows a compact time, if there is one. */
+    private long withZone(long millis) {
+        skipAny(" ");
+        long offset = offset();
+        form = Form.DATE_AND_TIME;
+        return millis == NONE || offset == NONE ? NONE : millis - offset;
     }
 
     /** Rounded to seconds, because a fraction of a day is rarely exact. */

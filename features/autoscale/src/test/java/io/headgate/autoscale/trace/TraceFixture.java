@@ -3,6 +3,7 @@ package io.headgate.autoscale.trace;
 import io.headgate.autoscale.recommend.Minutes;
 import io.headgate.autoscale.trace.TraceHints.DateOrder;
 import io.headgate.autoscale.trace.TraceHints.Duplicates;
+import io.headgate.autoscale.trace.TraceHints.TimeFormat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,6 +31,9 @@ final class TraceFixture {
 
     @Nullable
     DateOrder dateOrder;
+
+    @Nullable
+    TimeFormat timeFormat;
 
     @Nullable
     ZoneId zone;
@@ -64,7 +68,8 @@ final class TraceFixture {
     Map<String, List<Double>> read(byte[] bytes) throws IOException {
         Files.write(file, bytes);
         report.clear();
-        var hints = new TraceHints(decimal, dateOrder, zone, timeColumns, valueColumns, serviceColumns, duplicates);
+        var hints = new TraceHints(
+                decimal, dateOrder, timeFormat, zone, timeColumns, valueColumns, serviceColumns, duplicates);
         var reader = new TraceReader(hints, line -> report.add(line.substring((file + ": ").length())));
         Map<String, List<Double>> services = new LinkedHashMap<>();
         for (Recorder each : reader.read(file, Recorder::new)) {
