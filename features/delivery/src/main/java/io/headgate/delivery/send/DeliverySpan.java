@@ -93,7 +93,6 @@ final class DeliverySpan {
                         context.parentSpanId(),
                         state.isEmpty() ? null : state,
                         "deliver " + subscription.topic(),
-                        Span.Kind.CLIENT,
                         ChronoUnit.NANOS.between(Instant.EPOCH, start),
                         System.nanoTime() - startNanos,
                         attributes,

@@ -56,13 +56,8 @@ public final class SpanBatch {
     public void add(Span span) {
         spans++;
         writer.begin(span.traceIdHigh(), span.traceIdLow(), span.spanId(), span.parentSpanId(), span.traceState());
-        int kind = switch (span.kind()) {
-            case INTERNAL -> SpanWriter.INTERNAL;
-            case CLIENT -> SpanWriter.CLIENT;
-            case PRODUCER -> SpanWriter.PRODUCER;
-        };
         // Its parent is a request that some node of the fleet has served, or that of a publisher.
-        writer.kind(kind, /* hasRemoteParent= */ span.parentSpanId() != 0);
+        writer.kind(SpanWriter.CLIENT, /* hasRemoteParent= */ span.parentSpanId() != 0);
         writer.name(span.name());
         writer.times(span.startEpochNanos(), span.startEpochNanos() + span.durationNanos());
         span.attributes().forEach(writer::put);

@@ -14,7 +14,6 @@ final class SpanWriter {
     static final int INTERNAL = 1;
     static final int SERVER = 2;
     static final int CLIENT = 3;
-    static final int PRODUCER = 4;
 
     // The field numbers of ScopeSpans, Span, Status, KeyValue and AnyValue.
     private static final int SPANS = 2;

@@ -70,7 +70,7 @@ final class BatchExporterTest {
 
     private static void record(BatchExporter exporter, int spans, String name) {
         for (int i = 0; i < spans; i++) {
-            exporter.sink().accept(new Span(1, 2, 3, 0, null, name, Span.Kind.INTERNAL, 4, 5, Map.of(), null));
+            exporter.sink().accept(new Span(1, 2, 3, 0, null, name, 4, 5, Map.of(), null));
         }
     }
 

@@ -45,7 +45,6 @@ record MirrorSpan(
                 parentId,
                 /* traceState= */ null,
                 "mirror " + pool,
-                Span.Kind.CLIENT,
                 ChronoUnit.NANOS.between(Instant.EPOCH, start),
                 System.nanoTime() - startNanos,
                 Map.of("headgate.pool", pool, "headgate.mirror", outcome.name().toLowerCase(Locale.ROOT)),

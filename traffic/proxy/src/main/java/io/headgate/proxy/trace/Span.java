@@ -4,7 +4,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sampled span of work that belongs to no client's request, such as an attempt to deliver an event.
+ * A sampled span of the kind CLIENT that belongs to no client's request, such as an attempt to deliver an event.
  *
  * @param parentSpanId 0 if it starts its trace
  * @param traceState the vendors' state of the trace, or null
@@ -18,18 +18,10 @@ public record Span(
         long parentSpanId,
         @Nullable String traceState,
         String name,
-        Kind kind,
         long startEpochNanos,
         long durationNanos,
         Map<String, Object> attributes,
         @Nullable String error) {
-    /** The kinds of OpenTelemetry that such a span can have. */
-    public enum Kind {
-        INTERNAL,
-        CLIENT,
-        PRODUCER
-    }
-
     public Span {
         attributes = Map.copyOf(attributes);
     }
