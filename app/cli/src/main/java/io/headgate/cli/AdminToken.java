@@ -1,6 +1,7 @@
 package io.headgate.cli;
 
 import io.headgate.base.ErrorText;
+import io.headgate.base.SecretText;
 import io.headgate.configuration.yaml.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ public final class AdminToken {
 
     /** Ignores a byte order mark, which {@code $(cat FILE)} keeps. */
     static @Nullable String ofVariable(@Nullable String value) throws IOException {
-        return value == null || value.isBlank() ? null : oneLine(value.replace("\uFEFF", ""), "$" + VARIABLE);
+        return value == null || value.isBlank() ? null : oneLine(SecretText.of(value), "$" + VARIABLE);
     }
 
     private static String oneLine(String text, String source) throws IOException {

@@ -1,5 +1,6 @@
 package io.headgate.apiclient;
 
+import io.headgate.base.SecretText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -114,9 +115,7 @@ public interface ApiCredentials {
             throw new IOException(
                     file + " is too large for a password or token (expected: at most " + MAX_SECRET_BYTES + " bytes)");
         }
-        String secret = new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
-                .replace("\uFEFF", "")
-                .strip();
+        String secret = SecretText.of(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
         if (secret.isEmpty()) {
             throw new IOException(file + " is empty. It must contain the password or token.");
         }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.headgate.base.ErrorText;
+import io.headgate.base.SecretText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -26,7 +27,6 @@ final class Pkcs12File {
 
     private static final char SEQUENCE = 0x30;
     private static final int LONG_LENGTH = 0x80;
-    private static final String BYTE_ORDER_MARK = "\ufeff";
 
     // Bits of the key usage (RFC 5280, section 4.2.1.3).
     private static final int DIGITAL_SIGNATURE = 0;
@@ -123,6 +123,6 @@ final class Pkcs12File {
         String decoded = new String(bytes, UTF_8);
         boolean isUtf8 = new String(decoded.getBytes(UTF_8), ISO_8859_1).equals(line);
         String password = isUtf8 ? decoded : line;
-        return password.substring(password.startsWith(BYTE_ORDER_MARK) ? 1 : 0).toCharArray();
+        return SecretText.withoutByteOrderMark(password).toCharArray();
     }
 }

@@ -1,6 +1,7 @@
 package io.headgate.etcd;
 
 import io.headgate.base.ErrorText;
+import io.headgate.base.SecretText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -16,15 +17,11 @@ final class PasswordFile {
     /** Far more than the 72 bytes that bcrypt uses. A larger file was named by mistake. */
     private static final int MAX_BYTES = 1024;
 
-    private static final String BYTE_ORDER_MARK = "\uFEFF";
-
     private PasswordFile() {}
 
     /** @throws IOException with a message that names the file and contains none of its content */
     static String read(Path file) throws IOException {
-        String text = text(file);
-        String password =
-                text.substring(text.startsWith(BYTE_ORDER_MARK) ? 1 : 0).replaceFirst("[\r\n]+\\z", "");
+        String password = SecretText.withoutByteOrderMark(text(file)).replaceFirst("[\r\n]+\\z", "");
         if (password.isEmpty()) {
             throw invalid(file, "is empty");
         }

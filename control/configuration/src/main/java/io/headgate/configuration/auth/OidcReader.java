@@ -153,8 +153,7 @@ final class OidcReader {
         if (issuer == null || clientId == null || secret == null) {
             return null;
         }
-        // The content has one character per byte, so a byte order mark is three.
-        var client = new OidcConfig.Client(clientId, secret.content().replaceFirst("^\u00EF\u00BB\u00BF", ""));
+        var client = new OidcConfig.Client(clientId, secret.content());
         return new Registration(
                 issuer,
                 trust,

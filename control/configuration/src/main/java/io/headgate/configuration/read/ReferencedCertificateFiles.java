@@ -2,6 +2,7 @@ package io.headgate.configuration.read;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.headgate.base.SecretText;
 import io.headgate.configuration.file.FileUse;
 import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.tls.CertificateFiles;
@@ -76,7 +77,7 @@ final class ReferencedCertificateFiles implements CertificateFiles {
         if (bytes == null) {
             return null;
         }
-        String text = new String(bytes, ISO_8859_1).strip();
+        String text = SecretText.ofBytes(new String(bytes, ISO_8859_1));
         return text.isEmpty()
                 ? value.error(Kind.FILE, path + " is empty (expected: the secret)")
                 : new Loaded<>(path, text);

@@ -42,7 +42,10 @@ public interface CertificateFiles {
     @Nullable
     Loaded<List<X509CRL>> revocationLists(YamlValue value);
 
-    /** Reads a short text file that no route may serve. */
+    /**
+     * Reads a short file that no route may serve. The result has one character for each byte, and neither a byte order
+     * mark nor white space around it.
+     */
     @Nullable
     Loaded<String> secret(YamlValue value);
 

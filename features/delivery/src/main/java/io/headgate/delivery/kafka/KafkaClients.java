@@ -1,6 +1,7 @@
 package io.headgate.delivery.kafka;
 
 import io.headgate.base.ErrorText;
+import io.headgate.base.SecretText;
 import io.headgate.configuration.delivery.KafkaTopicConfig;
 import io.headgate.events.EventStoreRejection;
 import io.headgate.pki.CertifiedKey;
@@ -154,8 +155,7 @@ record KafkaClients(KafkaTopicConfig config, int maxEventBytes) {
 
     private static void addLogin(KafkaTopicConfig.Sasl sasl, Map<String, Object> settings) throws IOException {
         Class<?> module = sasl.mechanism().equals("PLAIN") ? PlainLoginModule.class : ScramLoginModule.class;
-        String password =
-                Files.readString(sasl.passwordFile()).replace("\uFEFF", "").strip();
+        String password = SecretText.of(Files.readString(sasl.passwordFile()));
         settings.put(SaslConfigs.SASL_MECHANISM, sasl.mechanism());
         settings.put(
                 SaslConfigs.SASL_JAAS_CONFIG,

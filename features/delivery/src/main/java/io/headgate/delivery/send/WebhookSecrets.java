@@ -2,6 +2,7 @@ package io.headgate.delivery.send;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.headgate.base.SecretText;
 import io.headgate.store.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,7 +14,6 @@ import java.util.Base64;
 /** Converts Standard Webhooks secrets between their text, {@code whsec_} and Base64, and their keys. Stateless. */
 public final class WebhookSecrets {
     private static final String PREFIX = "whsec_";
-    private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     // The range that the specification gives.
     private static final int MIN_KEY_BYTES = 24;
@@ -43,7 +43,7 @@ public final class WebhookSecrets {
      * @throws IllegalArgumentException if the text is not one secret; the message contains no part of it
      */
     public static Bytes parse(String text) {
-        String secret = text.replace(BYTE_ORDER_MARK, "").strip().replaceAll("[\r\n]", "");
+        String secret = SecretText.of(text).replaceAll("[\r\n]", "");
         if (!secret.startsWith(PREFIX)) {
             throw invalid("does not start with " + PREFIX);
         }

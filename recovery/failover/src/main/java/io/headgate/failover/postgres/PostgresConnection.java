@@ -1,6 +1,7 @@
 package io.headgate.failover.postgres;
 
 import io.headgate.base.ErrorText;
+import io.headgate.base.SecretText;
 import io.headgate.failover.DataStoreException;
 import io.headgate.failover.DataStoreException.Kind;
 import io.headgate.failover.PostgresLogin;
@@ -113,7 +114,7 @@ public final class PostgresConnection implements AutoCloseable {
 
     public static String readPassword(String site, Path file) {
         try {
-            return Files.readString(file).replace("\uFEFF", "").strip();
+            return SecretText.of(Files.readString(file));
         } catch (IOException e) {
             throw new DataStoreException(Kind.SETUP, site + ": cannot read the password file " + file, e);
         }

@@ -3,6 +3,7 @@ package io.headgate.configuration.delivery.read;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.headgate.base.SecretText;
 import io.headgate.configuration.delivery.SubscriberAuth;
 import io.headgate.configuration.delivery.SubscriberAuth.ClientMethod;
 import io.headgate.configuration.tls.CertificateFiles;
@@ -172,7 +173,7 @@ public final class SubscriberAuthReader {
         if (file == null) {
             return null;
         }
-        String text = new String(file.content().getBytes(ISO_8859_1), UTF_8).replace("\uFEFF", "");
+        String text = SecretText.of(new String(file.content().getBytes(ISO_8859_1), UTF_8));
         boolean isOnNodesOnly = file.content().isEmpty();
         return isOnNodesOnly || rule.accepts(text)
                 ? text

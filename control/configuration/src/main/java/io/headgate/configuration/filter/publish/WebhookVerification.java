@@ -29,8 +29,6 @@ public record WebhookVerification(Provider provider, List<String> keys, Duration
     /** Each costs a pass over the body of a request that anyone can send. */
     private static final int MAX_SECRETS = 4;
 
-    private static final String UTF_8_BYTE_ORDER_MARK = "\u00EF\u00BB\u00BF";
-
     /** The signature schemes. */
     public enum Provider implements ConfigKeyword {
         GITHUB,
@@ -64,11 +62,10 @@ public record WebhookVerification(Provider provider, List<String> keys, Duration
 
     /** GitHub and Stripe use the secret's text as the key, although Stripe's also starts with {@code whsec_}. */
     private static @Nullable String key(YamlValue value, @Nullable Provider provider, RouteScope scope) {
-        String content = scope.secret(value);
-        if (content == null || content.isEmpty()) {
-            return content;
+        String text = scope.secret(value);
+        if (text == null || text.isEmpty()) {
+            return text;
         }
-        String text = content.replaceFirst("^" + UTF_8_BYTE_ORDER_MARK, "");
         if (provider != Provider.STANDARD_WEBHOOKS) {
             return text.lines().count() == 1
                     ? text

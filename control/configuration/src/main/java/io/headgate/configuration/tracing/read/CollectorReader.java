@@ -3,6 +3,7 @@ package io.headgate.configuration.tracing.read;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.headgate.base.SecretText;
 import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.tls.CertificateFiles;
 import io.headgate.configuration.tls.HttpUrls;
@@ -198,7 +199,7 @@ public final class CollectorReader {
             return null;
         }
         boolean isOnNodesOnly = file.content().isEmpty();
-        String text = new String(file.content().getBytes(ISO_8859_1), UTF_8).replace("\uFEFF", "");
+        String text = SecretText.of(new String(file.content().getBytes(ISO_8859_1), UTF_8));
         return isOnNodesOnly || HEADER_VALUE.accepts(text)
                 ? text
                 : value.error(
