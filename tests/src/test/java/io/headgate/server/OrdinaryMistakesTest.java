@@ -195,7 +195,9 @@ final class OrdinaryMistakesTest {
                       ssh: { jwt: { issuer: a, audience: [a], jwks: "http://$SSH/keys" } }
                       untrusted: { jwt: { issuer: a, audience: [a], jwks: "https://$TLS/keys" } }
                     pools:
-                      down: { endpoints: ["$DOWN"], health: &check { http: /, unhealthy: 1, timeout: 20s, interval: 20s } }
+                      down:
+                        endpoints: ["$DOWN"]
+                        health: &check { http: /, unhealthy: 1, timeout: 20s, interval: 20s }
                       plain: { endpoints: ["$SSH"], health: *check, tls: { ca: system } }
                       expired: { endpoints: ["$EXPIRED"], health: *check, tls: { ca: "$DIR/ca.pem" } }
                       other: { endpoints: ["$TLS"], health: *check, tls: { ca: "$DIR/ca.pem", server-name: a.example } }

@@ -38,7 +38,8 @@ final class LibraryWording {
                     "^(?:EOF reached while reading|HTTP/1.1 header parser received no bytes)$",
                     "the connection was closed"),
             new Rule(
-                    "^Cannot run program \"([^\"]*)\"(.*?): (?:Exec failed, error: \\d+ \\((.*)\\) ?|error=\\d+, (.*))$",
+                    "^Cannot run program \"([^\"]*)\"(.*?): "
+                            + "(?:Exec failed, error: \\d+ \\((.*)\\) ?|error=\\d+, (.*))$",
                     "cannot run $1$2: $3$4"),
             new Rule("^For input string: (\".*\")(?: under radix \\d+)?$", "$1 is not a valid number"),
             // Jackson names its classes and options, and appends a description of its source.

@@ -40,14 +40,14 @@ final class ErrorTextTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             finishConnect(..) failed with error(-111): Connection refused: /127.0.0.1:9001 | Connection refused
-            connect(..) failed: Connection refused: east.example/[::1]:80        | Connection refused
-            connection timed out after 1000 ms: /127.0.0.1:9001                  | Connection timed out
-            error:10000415:SSL routines:OPENSSL_internal:TLSV1_ALERT_UNKNOWN_CA  | the peer sent the TLS alert unknown_ca
-            (unknown_ca) Received fatal alert: unknown_ca                        | the peer sent the TLS alert unknown_ca
-            not an SSL/TLS record: 48545450                                      | the peer does not speak TLS
-            No subject alternative DNS name matching a.test found.               | the certificate is not valid for a.test
-            No subject alternative names matching IP address ::1 found           | the certificate is not valid for ::1
-            Unable to initialize, java.io.IOException: Too short                 | Unable to initialize, Too short
+            connect(..) failed: Connection refused: east.example/[::1]:80       | Connection refused
+            connection timed out after 1000 ms: /127.0.0.1:9001                 | Connection timed out
+            error:10000415:SSL routines:OPENSSL_internal:TLSV1_ALERT_UNKNOWN_CA | the peer sent the TLS alert unknown_ca
+            (unknown_ca) Received fatal alert: unknown_ca                       | the peer sent the TLS alert unknown_ca
+            not an SSL/TLS record: 48545450                                     | the peer does not speak TLS
+            No subject alternative DNS name matching a.test found.     | the certificate is not valid for a.test
+            No subject alternative names matching IP address ::1 found | the certificate is not valid for ::1
+            Unable to initialize, java.io.IOException: Too short                | Unable to initialize, Too short
             a:2379: no response (expected: https://a:2379)     | a:2379: no response (expected: https://a:2379)
             """)
     void theWordingOfLibrariesIsRewritten(String message, String words) {

@@ -208,8 +208,8 @@ class GrpcJsonMethodTest {
         post("{\"identifier_value\":\"fail\"}");
         assertThat(answer())
                 .startsWith("HTTP/1.1 500 Internal Server Error\r\n")
-                .contains(
-                        "\"grpc_code\":13,\"http_code\":500,\"message\":\"headgate: internal error: java.lang.IllegalStateException");
+                .contains("\"grpc_code\":13,\"http_code\":500,"
+                        + "\"message\":\"headgate: internal error: java.lang.IllegalStateException");
         post("{\"identifier_value\":\"a\"}");
         assertThat(answer()).contains("{\"result\":{\"identifier_value\":\"a\"}}");
     }

@@ -72,7 +72,8 @@ class NodeFileTest {
         TracingConfig merged = Objects.requireNonNull(served(
                         node,
                         listeners
-                                + "tracing: { endpoint: 'https://otel.test', protocol: grpc, headers: { x-fleet: b }, sample: 5% }")
+                                + "tracing: { endpoint: 'https://otel.test', protocol: grpc,"
+                                + " headers: { x-fleet: b }, sample: 5% }")
                 .tracing());
 
         assertThat(merged.sample()).isEqualTo(0.05);

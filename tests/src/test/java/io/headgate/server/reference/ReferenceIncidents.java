@@ -49,8 +49,8 @@ final class ReferenceIncidents {
         deployment.run("office", "blog-files && cp ../bin/portal.yaml .");
         deployment.run(
                 "east-1",
-                "echo 'admin: { bind: \"127.0.0.1:9901\", tokens: { on-call: { role: admin, sha256: \"%s\" } } }' >>headgate.yaml"
-                        .formatted(AdminConfig.Token.hash(token)));
+                "echo 'admin: { bind: \"127.0.0.1:9901\", tokens: { on-call: { role: admin, sha256: \""
+                        + AdminConfig.Token.hash(token) + "\" } } }' >>headgate.yaml");
         deployment.serve("console-relay", "east-1", "relay $HOME/console.sock 9901");
         deployment.serve("office-relay", "office", "relay 9901 $HOME/console.sock");
         apply("Add the portal");

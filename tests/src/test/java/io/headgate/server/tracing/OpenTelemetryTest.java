@@ -300,7 +300,9 @@ final class OpenTelemetryTest {
                   "*":
                     routes:
                       - { match: { path: /drop }, drop: true }
-                      - { pool: dead, retries: { attempts: 0 }, tracing: { attributes: { http.route: "/{id}", url.path: x } } }
+                      - pool: dead
+                        retries: { attempts: 0 }
+                        tracing: { attributes: { http.route: "/{id}", url.path: x } }
                 pools: { dead: { endpoints: ["127.0.0.1:%d"] } }
                 """.formatted(FreePorts.next()), null);
         for (String line : List.of("PURGE /a?\u00ff", "GET /drop", "PURGE /b")) {
@@ -308,7 +310,8 @@ final class OpenTelemetryTest {
                     InetAddress.getLoopbackAddress(),
                     node.proxy.localAddress("web").getPort())) {
                 String head = line
-                        + " HTTP/1.1\r\nHost: [::1]\r\nUser-Agent: \u00c3\u00a9\u00ed\u00a0\u0080\u00ff\r\nConnection: close\r\n\r\n";
+                        + " HTTP/1.1\r\nHost: [::1]\r\nUser-Agent: \u00c3\u00a9\u00ed\u00a0\u0080\u00ff\r\n"
+                        + "Connection: close\r\n\r\n";
                 socket.getOutputStream().write(head.getBytes(ISO_8859_1));
                 socket.getInputStream().transferTo(OutputStream.nullOutputStream());
             }

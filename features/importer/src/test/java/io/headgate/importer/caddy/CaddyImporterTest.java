@@ -43,8 +43,9 @@ final class CaddyImporterTest {
 
     @Test
     void tracingAppliesToItsRoutesAndLeavesTheExporterToTheEnvironment() throws IOException {
-        Imported imported = site(
-                "handle /api/* {; tracing {; span api; span_attributes {; team shop; path {path}; }; }; header X-Trace {http.vars.trace_id}; reverse_proxy a:1; }; respond hello");
+        Imported imported =
+                site("handle /api/* {; tracing {; span api; span_attributes {; team shop; path {path}; }; };"
+                        + " header X-Trace {http.vars.trace_id}; reverse_proxy a:1; }; respond hello");
 
         assertThat(imported.output())
                 .contains("span-name: api", "team: shop", "${trace-id}", "tracing: false", "trusted-clients")

@@ -89,7 +89,8 @@ final class NginxTracingTest extends NginxImportFixture {
     void aLocationsAttributesReplaceTheInheritedOnesAndCannotHaveVariables() throws IOException {
         ImportResult result = imported(http("otel_exporter { endpoint otel:4317; } otel_span_attr outer x;", """
                 server_name shop.test;
-                location = /a { otel_trace on; otel_span_name $server_name; otel_span_attr inner y; otel_span_attr path $uri; return 204; }
+                location = /a { otel_trace on; otel_span_name $server_name; \
+                otel_span_attr inner y; otel_span_attr path $uri; return 204; }
                 location = /b { return 204; }
                 """));
 
@@ -109,8 +110,8 @@ final class NginxTracingTest extends NginxImportFixture {
 
     @Test
     void theVariablesWorkInHeadersAndLogs() throws IOException {
-        String log =
-                " otel_trace on; log_format ids '$otel_span_id $otel_parent_id $otel_parent_sampled'; access_log /a ids;";
+        String log = " otel_trace on; log_format ids '$otel_span_id $otel_parent_id $otel_parent_sampled';"
+                + " access_log /a ids;";
 
         assertThat(completeOutput(http(EXPORTER + log, "add_header X-Trace $otel_trace_id;")))
                 .contains("${trace-id", "${span-id", "${header.traceparent", "[13579bdf]");
