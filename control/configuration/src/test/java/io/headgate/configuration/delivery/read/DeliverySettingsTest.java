@@ -264,4 +264,13 @@ final class DeliverySettingsTest {
                         """))
                 .anyMatch(message -> message.contains("download") && message.contains("webhook.secret"));
     }
+
+    @Test
+    void aSigningSecretMayHaveAByteOrderMark(@TempDir Path secrets) throws Exception {
+        Path file = Files.writeString(secrets.resolve("secret"), "\uFEFFwhsec_" + "A".repeat(32) + "\r\n");
+        String text = LISTENER + TOPIC + "subscriptions: { a: { %s, secret-files: ['%s'] } }".formatted(HOOK, file);
+
+        assertThat(TestConfigurations.valid(text).configuration().all(ObjectKind.SUBSCRIPTIONS))
+                .hasSize(1);
+    }
 }
