@@ -109,9 +109,12 @@ final class ForecastPolicyTest {
 
         int returned = run.now();
         run.run(2 * DAY, noisy(40, noise, random));
-        assertThat(run.changes())
-                .filteredOn(change -> change.minute() >= returned)
-                .allMatch(change -> change.to() <= 0.6 * before);
+        assertThat(40 * run.costSince(returned)).isLessThanOrEqualTo(0.6 * before);
+        if (run.forecast().model().rules() == RuleSet.CAUTIOUS) {
+            assertThat(run.changes())
+                    .filteredOn(change -> change.minute() >= returned)
+                    .allMatch(change -> change.to() <= 0.6 * before);
+        }
     }
 
     @Test

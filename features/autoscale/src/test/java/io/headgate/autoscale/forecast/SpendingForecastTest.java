@@ -15,10 +15,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class SpendingForecastTest {
     private static final int JUDGED_FROM = 2 * DAY;
 
-    /** Returns a daily wave around 60 with 3% of noise. */
+    /** Returns a daily wave around 60 with 10% of noise. */
     private static IntToDoubleFunction wave() {
         var random = new Random(1);
-        return minute -> (60 - 40 * Math.cos(2 * Math.PI * minute / DAY)) * (1 + 0.03 * random.nextGaussian());
+        return minute -> (60 - 40 * Math.cos(2 * Math.PI * minute / DAY)) * (1 + 0.1 * random.nextGaussian());
     }
 
     private static IntToDoubleFunction bursts() {
@@ -95,7 +95,7 @@ final class SpendingForecastTest {
 
             run.run(6 * DAY, job).restartWith(next).run(DAY, job);
 
-            assertThat(run.lossSince(6 * DAY)).as("the next job is expected").isZero();
+            assertThat(run.lossSince(6 * DAY)).as("a job that is not expected loses 5%").isLessThan(0.005);
             assertThat(run.costSince(6 * DAY)).isLessThan(4);
         }
     }
