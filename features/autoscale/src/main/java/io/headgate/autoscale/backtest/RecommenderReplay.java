@@ -83,6 +83,7 @@ final class RecommenderReplay {
 
         // The least of any loop.
         private double size;
+        private double steadyUpToLoad;
         private long readyMinute;
         private long steadyUntilMinute = Long.MIN_VALUE;
 
@@ -106,25 +107,36 @@ final class RecommenderReplay {
                 revision = loops.getFirst().decider.inputRevision();
                 isRevised = revision != before;
             }
-            if (isRevised || demand > size || minute >= readyMinute || (isDue && minute >= steadyUntilMinute)) {
+            if (isRevised
+                    || demand > size
+                    || demand > steadyUpToLoad
+                    || minute >= readyMinute
+                    || (isDue && minute >= steadyUntilMinute)) {
                 stepLoops(demand, minute, isDue, isRevised, chunk);
             }
         }
 
         private void stepLoops(double demand, long minute, boolean isDue, boolean isRevised, DemandChunk chunk) {
             double leastSize = Double.POSITIVE_INFINITY;
+            double leastLoad = Double.POSITIVE_INFINITY;
             long firstReady = Long.MAX_VALUE;
             long firstUnsteady = Long.MAX_VALUE;
             for (SimulatedLoop loop : loops) {
                 loop.react(demand, minute, chunk);
-                if (isDue && (isRevised || minute >= loop.decider.steadyUntilMinute())) {
+                // Only the forecast has a finite steady load, and it is due every minute, so it misses no demand.
+                if (isDue
+                        && (isRevised
+                                || minute >= loop.decider.steadyUntilMinute()
+                                || demand > loop.decider.steadyUpToLoad())) {
                     loop.evaluate(minute, intervalMinutes, chunk);
                 }
                 leastSize = loop.run.size() < leastSize ? loop.run.size() : leastSize;
+                leastLoad = Math.min(leastLoad, loop.decider.steadyUpToLoad());
                 firstReady = Math.min(firstReady, loop.readyMinute);
                 firstUnsteady = Math.min(firstUnsteady, loop.decider.steadyUntilMinute());
             }
             size = leastSize;
+            steadyUpToLoad = leastLoad;
             readyMinute = firstReady;
             steadyUntilMinute = firstUnsteady;
         }

@@ -32,7 +32,7 @@ public record ForecastPolicy(double lossBudget) {
                 forecast.model().rounding());
     }
 
-    /** Returns the next minute in which the same size and revision of the forecast may lead to another proposal. */
+    /** Returns the next minute in which the same size, load and revision may lead to another proposal. */
     public long steadyUntilMinute(long minute, CurrentSize current) {
         long holdEnd = current.changedAtMinute() + SizingRule.HOLD_MINUTES + 1;
         return minute < holdEnd ? holdEnd : Long.MAX_VALUE;

@@ -35,6 +35,11 @@ public final class ForecastProposal {
         return size;
     }
 
+    /** Returns the load up to which a size that this proposal keeps is also kept in the rest of the slot. */
+    public double loadCovered() {
+        return choice.rule().loadCovered(before);
+    }
+
     /** Returns the reason as one sentence, without a full stop. Loads in it are in units of size. */
     public String explanation() {
         SizingRule rule = choice.rule();

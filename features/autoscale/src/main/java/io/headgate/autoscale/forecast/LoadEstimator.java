@@ -24,6 +24,11 @@ enum LoadEstimator {
         this.description = description;
     }
 
+    /** Returns whether the estimate is at least the present load. The others do not depend on it. */
+    boolean includesPresentLoad() {
+        return this == RECENT_PEAK || this == DAY_PEAK || this == WEEK_PEAK;
+    }
+
     String description() {
         return description;
     }

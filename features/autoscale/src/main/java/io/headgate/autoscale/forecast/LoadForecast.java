@@ -35,10 +35,7 @@ public final class LoadForecast {
     /** For the current slot. */
     private LoadOutlook outlook;
 
-    private long revision;
-
-    /** The load of the last call of {@link #revision}. */
-    private double revisedLoad;
+    private long revision = 1;
 
     /** The results of {@link #best} for the current slot. */
     private final Map<ForecastPolicy, RuleChoice> choices = new HashMap<>();
@@ -102,14 +99,9 @@ public final class LoadForecast {
         return model;
     }
 
-    /** Returns a positive number that increases when the policies' inputs change, except for the minute and size. */
-    public long revision(double latestLoad) {
-        double load = Math.max(latestLoad, currentPeak());
-        if (load != revisedLoad) {
-            revisedLoad = load;
-            revision++;
-        }
-        return revision + 1;
+    /** Returns a positive number that increases with each slot, which is when the outlook and the best rules change. */
+    public long revision() {
+        return revision;
     }
 
     LoadOutlook outlook() {

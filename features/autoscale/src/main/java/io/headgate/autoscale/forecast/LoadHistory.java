@@ -17,9 +17,13 @@ final class LoadHistory {
 
     static final int BYTES = Long.BYTES + SLOTS * (2 * Float.BYTES + Byte.BYTES);
 
-    private final float[] peaks = new float[SLOTS];
+    /** The bits of floats that are not negative, which are ordered as the floats are, and faster to compare. */
+    private final int[] peaks = new int[SLOTS];
+
     private final float[] sums = new float[SLOTS];
-    private final byte[] knownMinutes = new byte[SLOTS];
+
+    /** A running total of the known minutes before each slot. Only differences have a meaning. */
+    private final int[] minutesBefore = new int[SLOTS + 1];
 
     /** The slot after the last one in the arrays. Never decreases. */
     private long end;
@@ -35,19 +39,21 @@ final class LoadHistory {
         int kept = SLOTS - added;
         System.arraycopy(peaks, added, peaks, 0, kept);
         System.arraycopy(sums, added, sums, 0, kept);
-        System.arraycopy(knownMinutes, added, knownMinutes, 0, kept);
+        System.arraycopy(minutesBefore, added, minutesBefore, 0, kept + 1);
         Arrays.fill(peaks, kept, SLOTS, 0);
         Arrays.fill(sums, kept, SLOTS, 0);
-        Arrays.fill(knownMinutes, kept, SLOTS, (byte) 0);
+        Arrays.fill(minutesBefore, kept + 1, SLOTS + 1, minutesBefore[kept]);
         end = Math.max(end, slot);
     }
 
     /** Records the load of one more minute of a slot that is in the history. */
     void add(long slot, double load) {
         int index = index(slot);
-        peaks[index] = Math.max(peaks[index], (float) load);
+        peaks[index] = Math.max(peaks[index], Float.floatToRawIntBits((float) load));
         sums[index] += (float) load;
-        knownMinutes[index]++;
+        for (int later = index + 1; later <= SLOTS; later++) {
+            minutesBefore[later]++;
+        }
     }
 
     private int index(long slot) {
@@ -55,22 +61,16 @@ final class LoadHistory {
     }
 
     int knownMinutes(long from, long to) {
-        int known = 0;
-        for (int i = index(from), last = index(to); i < last; i++) {
-            known += knownMinutes[i];
-        }
-        return known;
+        return minutesBefore[index(to)] - minutesBefore[index(from)];
     }
 
     /** Returns the greatest load, or 0 if none is known. */
     double peak(long from, long to) {
-        float peak = 0;
+        int peak = 0;
         for (int i = index(from), last = index(to); i < last; i++) {
-            if (peaks[i] > peak) {
-                peak = peaks[i];
-            }
+            peak = Math.max(peak, peaks[i]);
         }
-        return peak;
+        return Float.intBitsToFloat(peak);
     }
 
     /** Returns the mean of the known minutes, or 0 if there are none. */
@@ -85,7 +85,7 @@ final class LoadHistory {
     /** Multiplies the loads of all slots before {@code to}. */
     void scale(long to, double factor) {
         for (int i = 0, last = index(to); i < last; i++) {
-            peaks[i] *= (float) factor;
+            peaks[i] = Float.floatToRawIntBits(Float.intBitsToFloat(peaks[i]) * (float) factor);
             sums[i] *= (float) factor;
         }
     }
@@ -93,16 +93,16 @@ final class LoadHistory {
     void write(ByteBuffer out) {
         out.putLong(end);
         for (int i = 0; i < SLOTS; i++) {
-            out.putFloat(peaks[i]).putFloat(sums[i]).put(knownMinutes[i]);
+            out.putInt(peaks[i]).putFloat(sums[i]).put((byte) (minutesBefore[i + 1] - minutesBefore[i]));
         }
     }
 
     void read(ByteBuffer in) {
         end = in.getLong();
         for (int i = 0; i < SLOTS; i++) {
-            peaks[i] = in.getFloat();
+            peaks[i] = in.getInt();
             sums[i] = in.getFloat();
-            knownMinutes[i] = in.get();
+            minutesBefore[i + 1] = minutesBefore[i] + in.get();
         }
     }
 }

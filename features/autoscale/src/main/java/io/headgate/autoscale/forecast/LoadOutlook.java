@@ -64,10 +64,9 @@ record LoadOutlook(
         int count = 0;
         for (int back = DAY; back <= WEEK; back += DAY) {
             if (history.knownMinutes(from - back, to - back) > 0) {
-                peaks[count++] = history.peak(from - back, to - back);
+                insert(peaks, count++, history.peak(from - back, to - back));
             }
         }
-        Arrays.sort(peaks, 0, count);
         return Arrays.copyOf(peaks, Math.max(1, count));
     }
 
@@ -94,13 +93,20 @@ record LoadOutlook(
         int count = 0;
         for (int back = DAY; back <= WEEK; back += DAY) {
             double before = history.mean(from - back, slot - back);
-            double after = history.peak(slot - back, to - back);
-            if (before > 0 && (after > 0 || history.knownMinutes(slot - back, to - back) > 0)) {
-                ratios[count++] = after / before;
+            if (before > 0 && history.knownMinutes(slot - back, to - back) > 0) {
+                insert(ratios, count++, history.peak(slot - back, to - back) / before);
             }
         }
-        Arrays.sort(ratios, 0, count);
         return count == 0 ? 0 : ratios[(count - 1) / 2] * history.mean(from, slot);
+    }
+
+    /** Adds a value to the first {@code count} of an array, which are sorted. */
+    private static void insert(double[] sorted, int count, double value) {
+        int at = count;
+        for (; at > 0 && sorted[at - 1] > value; at--) {
+            sorted[at] = sorted[at - 1];
+        }
+        sorted[at] = value;
     }
 
     /** @param load the peak since the start of the slot */

@@ -4,6 +4,7 @@ import static io.headgate.autoscale.forecast.LoadHistory.SLOT_MINUTES;
 import static io.headgate.autoscale.forecast.LoadHistory.WEEK;
 
 import java.nio.ByteBuffer;
+import java.util.stream.IntStream;
 
 /** Replays the rules of a {@link RuleSet} on one load, and chooses the best for a budget. Confined to its owner. */
 final class RuleEnsemble {
@@ -19,6 +20,14 @@ final class RuleEnsemble {
     /** The capacity that each replay has paid for, including the price of its reversals. */
     private final double[] costs;
 
+    /** The indexes of the replays in ascending order of cost, and then of index. A slot hardly changes it. */
+    private final int[] byCost;
+
+    /** The first {@link #candidateCount} of these are the replays that some budget may choose, in the same order. */
+    private final int[] candidates;
+
+    private int candidateCount;
+
     /** The sum of the replayed load, decayed like the replays' sums. */
     private double totalLoad;
 
@@ -30,6 +39,9 @@ final class RuleEnsemble {
         replays =
                 rules.rules().stream().map(rule -> new RuleReplay(rule, model)).toArray(RuleReplay[]::new);
         costs = new double[replays.length];
+        byCost = IntStream.range(0, replays.length).toArray();
+        candidates = new int[replays.length];
+        updateCosts();
     }
 
     /**
@@ -80,6 +92,37 @@ final class RuleEnsemble {
         for (int i = 0; i < replays.length; i++) {
             costs[i] = replays[i].paid() * rules.reversalFactor(replays[i].reversals() * perDay);
         }
+        sortByCost();
+        findCandidates();
+    }
+
+    /** Sorts by insertion, which takes linear time for an order that is almost right. */
+    private void sortByCost() {
+        for (int i = 1; i < byCost.length; i++) {
+            int moved = byCost[i];
+            int at = i;
+            for (; at > 0 && precedes(moved, byCost[at - 1]); at--) {
+                byCost[at] = byCost[at - 1];
+            }
+            byCost[at] = moved;
+        }
+    }
+
+    private boolean precedes(int one, int other) {
+        return costs[one] < costs[other] || (costs[one] == costs[other] && one < other);
+    }
+
+    /** Leaves out each rule that has lost as much as a cheaper one which every budget admits. That is most of them. */
+    private void findCandidates() {
+        candidateCount = 0;
+        double leastLost = Double.POSITIVE_INFINITY;
+        for (int index : byCost) {
+            RuleReplay replay = replays[index];
+            if (replay.lost() < leastLost) {
+                candidates[candidateCount++] = index;
+                leastLost = replay.rule().maxUtilisation() <= 1 ? replay.lost() : leastLost;
+            }
+        }
     }
 
     /** Allows every rule to scale down at once. */
@@ -97,15 +140,15 @@ final class RuleEnsemble {
         double maxUtilisation = RuleSet.maxUtilisation(lossBudget);
         RuleReplay best = replays[0];
         double leastCost = Double.POSITIVE_INFINITY;
-        for (int i = 0; i < replays.length; i++) {
-            if (costs[i] < leastCost) {
-                RuleReplay replay = replays[i];
-                double cost =
-                        costs[i] + lossPrice * replay.lost() + overrunPrice * Math.max(0, replay.lost() - allowedLoss);
-                if (cost < leastCost && replay.rule().maxUtilisation() <= maxUtilisation) {
-                    best = replay;
-                    leastCost = cost;
-                }
+        for (int i = 0; i < candidateCount && costs[candidates[i]] < leastCost; i++) {
+            RuleReplay replay = replays[candidates[i]];
+            double lost = replay.lost();
+            double cost = costs[candidates[i]]
+                    + lossPrice * lost
+                    + (lost > allowedLoss ? overrunPrice * (lost - allowedLoss) : 0);
+            if (cost < leastCost && replay.rule().maxUtilisation() <= maxUtilisation) {
+                best = replay;
+                leastCost = cost;
             }
         }
         return new RuleChoice(best.rule(), totalLoad > 0 ? best.lost() / totalLoad : 0, lossBudget);

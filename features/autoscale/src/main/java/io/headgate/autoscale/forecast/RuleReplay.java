@@ -41,15 +41,17 @@ final class RuleReplay {
             paid += size * slot.count();
             return;
         }
-        double peak = Double.NEGATIVE_INFINITY;
+        double peak = 0;
+        double covered = Double.NEGATIVE_INFINITY;
         boolean wasHeld = false;
         for (int i = 0; i < slot.count(); i++) {
             long minute = slot.minute(i);
             double load = slot.load(i);
-            // Only a new peak or the end of the hold can change the rule's decision.
-            if (load > peak || (wasHeld && minute > heldUntilMinute)) {
-                peak = Math.max(peak, load);
+            peak = load > peak ? load : peak;
+            // After the first minute, only more load or the end of the hold can change the rule's decision.
+            if (load > covered || (wasHeld && minute > heldUntilMinute)) {
                 resize(rule.next(outlook, peak, size, heldUntilMinute - minute, rounding), minute);
+                covered = rule.loadCovered(size);
                 wasHeld = minute <= heldUntilMinute;
             }
             if (serving != size) {

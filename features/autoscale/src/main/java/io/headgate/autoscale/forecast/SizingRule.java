@@ -13,9 +13,19 @@ record SizingRule(LoadEstimator estimator, double headroom, double maxUtilisatio
     /** The time after an increase in which a decrease would be a reversal. */
     static final int HOLD_MINUTES = 6 * 60;
 
+    /** Leaves room for rounding errors. */
+    private static final double ALMOST_ALL = 1 - 1e-9;
+
     /** Returns the least size that the rule accepts. {@code load} is the peak since the start of the outlook's slot. */
     double required(LoadOutlook outlook, double load) {
         return Math.max(headroom * outlook.estimate(estimator, load), load / maxUtilisation);
+    }
+
+    /** Returns a load up to which a rule that has kept this size for a lower load keeps it too. */
+    double loadCovered(double size) {
+        return ALMOST_ALL
+                * size
+                * (estimator.includesPresentLoad() ? Math.min(maxUtilisation, 1 / headroom) : maxUtilisation);
     }
 
     /**
@@ -31,10 +41,15 @@ record SizingRule(LoadEstimator estimator, double headroom, double maxUtilisatio
             return rounding.applyAsDouble(style.raised(required, expected));
         }
         double lower = style.lowered(Math.max(required, style.floor(outlook) / maxUtilisation));
-        if (!style.savesEnough(size, lower)) {
+        // Rounding only lessens the saving, so most calls need none.
+        if (!style.savesEnough(size, lower) || !mayDecrease(size, lower, heldMinutes)) {
             return size;
         }
         double rounded = rounding.applyAsDouble(lower);
-        return rounded < size && (heldMinutes < 0 || style.endsHold(size, rounded, heldMinutes)) ? rounded : size;
+        return rounded < size && mayDecrease(size, rounded, heldMinutes) ? rounded : size;
+    }
+
+    private boolean mayDecrease(double size, double lower, long heldMinutes) {
+        return heldMinutes < 0 || style.endsHold(size, lower, heldMinutes);
     }
 }

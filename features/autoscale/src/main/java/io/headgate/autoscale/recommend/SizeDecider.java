@@ -60,6 +60,8 @@ public final class SizeDecider {
     /** {@link #NEVER} unless the last call was an evaluation that kept the size. */
     private long steadyUntilMinute = NEVER;
 
+    private double steadyUpToLoad;
+
     /** Whether the forecast made the last evaluation. */
     private boolean wasForecast;
 
@@ -148,15 +150,21 @@ public final class SizeDecider {
      */
     public long inputRevision() {
         LoadForecast learned = history.forecast();
-        return learned != null && usesForecast() ? -learned.revision(history.latestLoad()) : windows.revision();
+        return learned != null && usesForecast() ? -learned.revision() : windows.revision();
     }
 
     /**
      * Returns the minute before which evaluations keep the size, as the last one did, unless the {@link #inputRevision}
-     * changes or the history is held. A caller may leave them out, if it reports the last of them to {@link #skipped}.
+     * changes, a sample exceeds {@link #steadyUpToLoad} or the history is held. A caller may leave them out, if it
+     * reports the last of them to {@link #skipped}.
      */
     public long steadyUntilMinute() {
         return steadyUntilMinute;
+    }
+
+    /** Returns a load in units of size; infinite if the {@link #inputRevision} covers the load. */
+    public double steadyUpToLoad() {
+        return wasForecast ? steadyUpToLoad : Double.POSITIVE_INFINITY;
     }
 
     /** Records, before the next evaluation, the time of the last one that was left out. */
@@ -186,7 +194,9 @@ public final class SizeDecider {
         if (!wasForecast) {
             return evaluateWindows(nowMillis);
         }
-        double forLoad = forecast(history.latestLoad()).size();
+        ForecastProposal proposal = forecast(history.latestLoad());
+        double forLoad = proposal.size();
+        steadyUpToLoad = proposal.loadCovered();
         double forMemory = windows.proposeForMemory(size, reserved);
         if (forMemory > forLoad) {
             return decideUnlessBlocked(Cause.WINDOWS, forMemory, nowMillis);

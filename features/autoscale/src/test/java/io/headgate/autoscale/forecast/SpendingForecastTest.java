@@ -95,7 +95,9 @@ final class SpendingForecastTest {
 
             run.run(6 * DAY, job).restartWith(next).run(DAY, job);
 
-            assertThat(run.lossSince(6 * DAY)).as("a job that is not expected loses 5%").isLessThan(0.005);
+            assertThat(run.lossSince(6 * DAY))
+                    .as("a job that is not expected loses 5%")
+                    .isLessThan(0.005);
             assertThat(run.costSince(6 * DAY)).isLessThan(4);
         }
     }
