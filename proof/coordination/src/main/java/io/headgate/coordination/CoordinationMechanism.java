@@ -48,7 +48,12 @@ public interface CoordinationMechanism<O> {
 
     /** Who changes something holds a lease, and was told by the holder before what that had done. Anybody reads. */
     static <O> CoordinationMechanism<O> lease(Specification<O, ?> specification) {
-        return of((one, other) -> !specification.changes(one) || !specification.changes(other));
+        return lease(specification::changes);
+    }
+
+    /** A lease that the operations of this kind must hold. */
+    static <O> CoordinationMechanism<O> lease(Predicate<O> changes) {
+        return of((one, other) -> !changes.test(one) || !changes.test(other));
     }
 
     /** Operations that could notice one another are prepared at all processes before they are done. */

@@ -3,6 +3,8 @@ package io.headgate.coordination;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -11,8 +13,8 @@ import java.util.stream.IntStream;
  * coordination among themselves.
  */
 public final class CoordinationPlacement {
-    /** Of more actions than that, all sets are too many to try. */
-    private static final int MOST_ACTIONS = 6;
+    /** The most actions for which all subsets are tried. */
+    public static final int MOST_ACTIONS = 6;
 
     private CoordinationPlacement() {}
 
@@ -25,8 +27,19 @@ public final class CoordinationPlacement {
      */
     public static <O> List<Set<String>> of(
             Specification<O, ?> specification, Function<O, String> action, SearchBounds bounds) {
-        List<String> actions =
-                specification.operations().stream().map(action).distinct().toList();
+        return of(specification, action, bounds, _ -> {});
+    }
+
+    /** As above, with {@linkplain CoordinationSearch#reportingTo progress}. */
+    public static <O> List<Set<String>> of(
+            Specification<O, ?> specification, Function<O, String> action, SearchBounds bounds, IntConsumer progress) {
+        return of(
+                specification.operations().stream().map(action).distinct().toList(),
+                ordered -> isEnough(specification, action, ordered, bounds, progress));
+    }
+
+    /** As above, for any search that decides whether it is enough to order a set of actions. */
+    public static List<Set<String>> of(List<String> actions, Predicate<Set<String>> isEnough) {
         if (actions.size() > MOST_ACTIONS) {
             return List.of();
         }
@@ -38,7 +51,7 @@ public final class CoordinationPlacement {
                             .filter(i -> (set >> i & 1) != 0)
                             .mapToObj(actions::get)
                             .collect(Collectors.toUnmodifiableSet()))
-                    .filter(ordered -> isEnough(specification, action, ordered, bounds))
+                    .filter(isEnough)
                     .toList();
             if (!enough.isEmpty()) {
                 return enough;
@@ -48,11 +61,16 @@ public final class CoordinationPlacement {
     }
 
     private static <O, A> boolean isEnough(
-            Specification<O, A> specification, Function<O, String> action, Set<String> ordered, SearchBounds bounds) {
+            Specification<O, A> specification,
+            Function<O, String> action,
+            Set<String> ordered,
+            SearchBounds bounds,
+            IntConsumer progress) {
         CoordinationMechanism<? super O> mechanism = ordered.isEmpty()
                 ? CoordinationMechanism.none()
                 : CoordinationMechanism.ordering(operation -> ordered.contains(action.apply(operation)));
         return !(new CoordinationSearch<>(specification, mechanism, CoordinationSearch.Question.COORDINATION, bounds)
+                        .reportingTo(progress)
                         .run()
                 instanceof CoordinationVerdict.Needed);
     }

@@ -3,6 +3,7 @@ package io.headgate.coordination;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,7 @@ public final class CoordinationSearch<O, A> {
     private final boolean saysOnlyAnswers;
 
     private boolean believesProofs = true;
+    private IntConsumer progress = _ -> {};
     private long histories;
     private @Nullable CoordinationWitness<O, A> smallest;
 
@@ -77,6 +79,12 @@ public final class CoordinationSearch<O, A> {
         return this;
     }
 
+    /** Passes the length of each history that the search examines to {@code progress}. */
+    public CoordinationSearch<O, A> reportingTo(IntConsumer progress) {
+        this.progress = progress;
+        return this;
+    }
+
     public CoordinationVerdict<O, A> run() {
         Optional<String> proof = specification.freeByConstruction();
         if (believesProofs && proof.isPresent()) {
@@ -84,17 +92,24 @@ public final class CoordinationSearch<O, A> {
         }
         histories = 1;
         for (int length = 1; length <= bounds.operations(); length++) {
-            growth.meet(length, this::look);
-            if (smallest != null) {
-                return new CoordinationVerdict.Needed<>(withFirstValuesFirst(smallest), histories);
+            Optional<CoordinationWitness<O, A>> witness = witnessOf(length);
+            if (witness.isPresent()) {
+                return new CoordinationVerdict.Needed<>(witness.get(), histories);
             }
         }
         return new CoordinationVerdict.NotFound<>(bounds, histories);
     }
 
+    /** Examines the histories of one length. No shorter history may be a witness. */
+    Optional<CoordinationWitness<O, A>> witnessOf(int length) {
+        growth.meet(length, this::look);
+        return Optional.ofNullable(smallest).map(this::withFirstValuesFirst);
+    }
+
     private void look() {
         histories++;
-        if (saysOnlyAnswers && growth.events.areKnownToTheLast()) {
+        progress.accept(growth.events.size);
+        if (saysOnlyAnswers && specification.isRightByOwnView() && growth.events.areKnownToTheLast()) {
             return; // That one's answer was right by all that has happened.
         }
         CausalHistory<O> history = growth.history();

@@ -94,6 +94,11 @@ public interface Specification<O, A> {
         return rightAfter(known, process);
     }
 
+    /** Returns whether {@link #rightAfter} admits only operations after which the known history has an outcome. */
+    default boolean isRightByOwnView() {
+        return true;
+    }
+
     /** Why it needs no coordination whatever the length of a history, if that is known. */
     default Optional<String> freeByConstruction() {
         return Optional.empty();

@@ -16,18 +16,29 @@ import java.util.stream.IntStream;
  * </pre>
  */
 public final class WitnessDiagram {
-    private static final String PROCESSES = "pqrstu";
+    /** The default names of processes. */
+    public static final List<String> PROCESSES = List.of("p", "q", "r", "s", "t", "u");
+
+    /** The approximate width of a character in the SVG, in pixels. */
+    private static final int CHARACTER_WIDTH = 7;
 
     private final CoordinationWitness<?, ?> witness;
     private final CausalHistory<?> history;
+    private final List<String> names;
 
     public WitnessDiagram(CoordinationWitness<?, ?> witness) {
+        this(witness, PROCESSES);
+    }
+
+    /** @param names of the processes */
+    public WitnessDiagram(CoordinationWitness<?, ?> witness, List<String> names) {
         this.witness = witness;
+        this.names = List.copyOf(names);
         history = witness.history();
     }
 
-    static String process(int number) {
-        return PROCESSES.substring(number, number + 1);
+    private String process(int number) {
+        return names.get(number);
     }
 
     private String label(int number) {
@@ -104,7 +115,11 @@ public final class WitnessDiagram {
 
     /** The same as a picture that stands by itself. */
     public String svg() {
-        int column = 150;
+        int longest = IntStream.range(0, history.size())
+                .map(i -> label(i).length())
+                .max()
+                .orElse(0);
+        int column = Math.max(150, CHARACTER_WIDTH * longest);
         int row = 60;
         int width = 40 + column * history.size();
         int height = 40 + row * history.processes();
@@ -113,8 +128,9 @@ public final class WitnessDiagram {
         svg.append("<title>").append(escaped(sentence())).append("</title>\n");
         for (int process = 0; process < history.processes(); process++) {
             int y = 40 + row * process;
-            svg.append("<text x=\"10\" y=\"" + (y + 5) + "\">" + process(process) + "</text>");
-            svg.append("<path d=\"M30 " + y + "H" + (width - 10) + "\" stroke=\"#999\"/>\n");
+            svg.append("<text x=\"10\" y=\"" + (y + 5) + "\">" + escaped(process(process)) + "</text>");
+            int left = 30 + CHARACTER_WIDTH * (process(process).length() - 1);
+            svg.append("<path d=\"M" + left + " " + y + "H" + (width - 10) + "\" stroke=\"#999\"/>\n");
         }
         for (int i = 0; i < history.size(); i++) {
             for (int other : numbers(history.event(i).known())) {

@@ -28,6 +28,8 @@
  *   <li>An object with sequential semantics is a {@code SequentialObject} in {@code StandardObjects}.
  *   <li>A data type whose replicas are merged is a {@code Crdt}.
  *   <li>A predicate that must always hold is an {@code InvariantSpecification}.
+ *   <li>A concrete design, with guards and effects, is a {@code ReplicatedObject}, which {@code ReplicaSearch} checks.
+ *       Its verdict concerns that design, not every implementation. Objects in claims files take this form.
  *   <li>Anything else belongs in {@code StandardSpecifications}.
  * </ul>
  *

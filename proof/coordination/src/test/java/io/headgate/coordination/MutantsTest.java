@@ -41,8 +41,7 @@ class MutantsTest {
         CUTS_EVERYBODY_OFF("CoordinationSearch", "own != 0 && (own & ~part) == 0", "own != 0"),
         ONE_THAT_IS_KEPT_IS_ENOUGH("CoordinationSearch", "after.stream().noneMatch(", "after.stream().allMatch("),
         READS_ARE_WRITES("ReachableStates", "!areKnown || !isAlways", "!areKnown || isAlways"),
-        LEASES_ARE_FOR_ALL(
-                "CoordinationMechanism", "!specification.changes(one) || !specification.changes(other)", "false"),
+        LEASES_ARE_FOR_ALL("CoordinationMechanism", "!changes.test(one) || !changes.test(other)", "false"),
         ANSWERS_MAY_BE_OF_ANY_STATE("ConsistencySpecification", "if (object.answers(state, operation))", "if (true)");
 
         private final String type;
