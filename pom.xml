@@ -124,6 +124,7 @@
     <!-- jetcd names older ones, in which mistakes are known. -->
     <vertx.version>5.0.12</vertx.version>
     <jackson-core.version>2.22.4</jackson-core.version>
+    <cel.version>0.6.1</cel.version>
     <kafka.version>4.4.0</kafka.version>
     <postgresql.version>42.7.13</postgresql.version>
     <hibernate.version>7.4.17.Final</hibernate.version>
@@ -274,6 +275,7 @@
       <dependency><groupId>io.vertx</groupId><artifactId>vertx-core-logging</artifactId><version>${vertx.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson-core.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson-core.version}</version></dependency>
+      <dependency><groupId>org.projectnessie.cel</groupId><artifactId>cel-standalone</artifactId><version>${cel.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>com.standardwebhooks</groupId><artifactId>standardwebhooks</artifactId><version>${standardwebhooks.version}</version></dependency>
       <dependency><groupId>io.cloudevents</groupId><artifactId>cloudevents-http-basic</artifactId><version>${cloudevents.version}</version></dependency>

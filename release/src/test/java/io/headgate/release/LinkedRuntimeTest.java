@@ -20,7 +20,7 @@ final class LinkedRuntimeTest {
     /** Named by classes that nobody loads here. */
     private static final Set<String> NOT_NEEDED = Set.of(
             "java.desktop", // Jackson knows the annotations of JavaBeans, where they are
-            "java.compiler" // a part of Vert.x that writes sources
+            "java.compiler" // the source generators of Vert.x and of Agrona, in cel-java
             );
 
     @Test

@@ -21,7 +21,7 @@ final class UnusedFeaturesTest {
     /** The subpackage {@code node} has the component and the status columns, which every node needs. */
     private static final Pattern OF_UNUSED_FEATURES = Pattern.compile(
             "(io[.]headgate[.](certificates|kubernetes|sql|pgwire|delivery|events|console|tracing)(?![.]node[.])"
-                    + "|org[.](shredzone|bouncycastle|apache[.]kafka|commonmark))[.].*");
+                    + "|org[.](shredzone|bouncycastle|apache[.]kafka|commonmark|projectnessie))[.].*");
 
     /** The few types that appear in the signatures of classes that every node has. */
     private static final Set<String> IN_SIGNATURES = Set.of(

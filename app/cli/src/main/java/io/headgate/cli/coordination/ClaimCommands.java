@@ -2,10 +2,9 @@ package io.headgate.cli.coordination;
 
 import io.headgate.base.ErrorText;
 import io.headgate.cli.CommandError;
+import io.headgate.cli.ProgressReporter;
 import io.headgate.cli.config.CheckCommand;
-import io.headgate.coordination.CoordinationVerdict;
 import io.headgate.coordination.NamedGuarantee;
-import io.headgate.coordination.WitnessDiagram;
 import io.headgate.telemetry.DisplayText;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -14,7 +13,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -40,15 +45,23 @@ abstract class ClaimCommands implements Callable<Integer> {
     @Parameters(index = "1", arity = "0..1", paramLabel = "CLAIM", description = "Analyse only this claim.")
     private @Nullable String only;
 
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "FORMAT",
+            description = "Output format: text, or json with one object per result.")
+    private CheckCommand.Output output = CheckCommand.Output.TEXT;
+
+    /** The JSON object of each result. */
+    private final List<String> results = new ArrayList<>();
+
     @Override
     public Integer call() {
         List<CoordinationClaim> claims;
         try {
-            switch (CoordinationClaim.read(file)) {
-                case CoordinationClaim.Result.Valid(var read) -> claims = read;
-                case CoordinationClaim.Result.Invalid(var problems) -> {
-                    return CommandError.say(
-                            spec, problems.stream().map(Object::toString).toArray(String[]::new));
+            switch (ClaimsFile.read(file)) {
+                case ClaimsFile.Result.Valid(var read) -> claims = read;
+                case ClaimsFile.Result.Invalid(var problems) -> {
+                    return CommandError.say(spec, problems.toArray(String[]::new));
                 }
             }
         } catch (IOException e) {
@@ -68,18 +81,71 @@ abstract class ClaimCommands implements Callable<Integer> {
                                     ", ",
                                     claims.stream().map(CoordinationClaim::name).toList()) + ")");
         }
-        PrintWriter out = spec.commandLine().getOut();
-        try {
-            return look(wanted, out);
+        try (var reporter = ProgressReporter.on(spec)) {
+            boolean isAsExpected = true;
+            for (CoordinationClaim claim : wanted) {
+                var progress = new ClaimProgress(claim.name());
+                reporter.isAt(progress);
+                isAsExpected &= analyse(claim, progress);
+            }
+            if (!isText()) {
+                spec.commandLine().getOut().println("[" + String.join(",", results) + "]");
+                spec.commandLine().getOut().flush();
+            }
+            return isAsExpected ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
+        } catch (ClaimException e) {
+            return CommandError.say(spec, e.lines().toArray(String[]::new));
         } catch (IOException e) {
             return CommandError.say(spec, e);
-        } finally {
+        }
+    }
+
+    /** Returns false if the claim fails the command. */
+    abstract boolean analyse(CoordinationClaim claim, ClaimProgress progress) throws IOException;
+
+    final boolean isText() {
+        return output == CheckCommand.Output.TEXT;
+    }
+
+    /** Prints a line, unless the output is JSON. */
+    final void print(String line) {
+        if (isText()) {
+            PrintWriter out = spec.commandLine().getOut();
+            out.println(DisplayText.text(line));
             out.flush();
         }
     }
 
-    /** Returns the exit code. */
-    abstract int look(List<CoordinationClaim> claims, PrintWriter out) throws IOException;
+    /**
+     * Prints a verdict, or keeps it for the JSON output.
+     *
+     * @param before precedes the summary; its indentation also applies to the notes
+     * @param more writes further JSON properties
+     */
+    final void report(ClaimFinding finding, String before, String after, Consumer<JsonGenerator> more) {
+        String summary = finding.summary();
+        print(before + summary + after);
+        String indent = before.startsWith("  ") ? "    " : "  ";
+        finding.notes().forEach(note -> print(indent + note));
+        if (!isText()) {
+            var text = new StringWriter();
+            try (JsonGenerator json = new JsonFactory().createGenerator(ObjectWriteContext.empty(), text)) {
+                json.writeStartObject();
+                json.writeStringProperty("claim", finding.claim().name());
+                json.writeBooleanProperty("needsCoordination", finding.needsCoordination());
+                json.writeBooleanProperty("asExpected", finding.isAsExpected());
+                json.writeStringProperty("found", summary);
+                json.writeNumberProperty("histories", finding.histories());
+                if (finding.needsCoordination()) {
+                    ScenarioJson.property(json, "witness", finding.witness());
+                }
+                finding.writeDetails(json);
+                more.accept(json);
+                json.writeEndObject();
+            }
+            results.add(text.toString());
+        }
+    }
 
     /** {@code headgate coordination check}. */
     @Command(
@@ -87,61 +153,18 @@ abstract class ClaimCommands implements Callable<Integer> {
             description = "Check whether each claim needs coordination. Exits with 1 on an unexpected result.",
             mixinStandardHelpOptions = true)
     static final class Check extends ClaimCommands {
-        @Option(
-                names = {"-o", "--output"},
-                paramLabel = "FORMAT",
-                description = "Output format: text, or json with one object per claim.")
-        private CheckCommand.Output output = CheckCommand.Output.TEXT;
-
         @Option(names = "--search", description = "Also search claims that are proved coordination-free.")
         private boolean searchesAlways;
 
         @Override
-        int look(List<CoordinationClaim> claims, PrintWriter out) {
-            var found = new ArrayList<ClaimFinding>();
-            for (CoordinationClaim claim : claims) {
-                ClaimFinding finding = searchesAlways ? ClaimFinding.searched(claim) : ClaimFinding.of(claim);
-                found.add(finding);
-                if (output == CheckCommand.Output.TEXT) {
-                    out.println(DisplayText.text(claim.name() + ": " + finding.summary() + disappointment(finding)));
-                    out.flush();
-                }
-            }
-            if (output == CheckCommand.Output.JSON) {
-                out.println(json(found));
-            }
-            return found.stream().allMatch(ClaimFinding::isAsExpected)
-                    ? CommandLine.ExitCode.OK
-                    : CommandLine.ExitCode.SOFTWARE;
-        }
-
-        private static String disappointment(ClaimFinding finding) {
-            CoordinationClaim.Expectation expected = finding.claim().expect();
-            return finding.isAsExpected() || expected == null ? "" : " (expected by the file: " + expected.word() + ")";
-        }
-
-        private static String json(List<ClaimFinding> found) {
-            var text = new StringWriter();
-            try (JsonGenerator json = new JsonFactory().createGenerator(ObjectWriteContext.empty(), text)) {
-                json.writeStartArray();
-                for (ClaimFinding finding : found) {
-                    json.writeStartObject();
-                    json.writeStringProperty("claim", finding.claim().name());
-                    json.writeBooleanProperty(
-                            "needsCoordination", finding.verdict() instanceof CoordinationVerdict.Needed);
-                    json.writeBooleanProperty("asExpected", finding.isAsExpected());
-                    json.writeStringProperty("found", finding.summary());
-                    json.writeNumberProperty("histories", finding.verdict().histories());
-                    if (finding.verdict() instanceof CoordinationVerdict.Needed<?, ?>(var witness, var _)) {
-                        json.writeArrayPropertyStart("witness");
-                        witness.history().events().forEach(event -> json.writeString(event.operation() + ""));
-                        json.writeEndArray();
-                    }
-                    json.writeEndObject();
-                }
-                json.writeEndArray();
-            }
-            return text.toString();
+        boolean analyse(CoordinationClaim claim, ClaimProgress progress) {
+            ClaimFinding finding = ClaimFinding.of(claim, searchesAlways, progress);
+            CoordinationClaim.Expectation expected = claim.expect();
+            String surprise = finding.isAsExpected() || expected == null
+                    ? ""
+                    : " (expected by the file: " + expected.word() + ")";
+            report(finding, claim.name() + ": ", surprise, _ -> {});
+            return finding.isAsExpected();
         }
     }
 
@@ -155,26 +178,53 @@ abstract class ClaimCommands implements Callable<Integer> {
         private @Nullable Path pictures;
 
         @Override
-        int look(List<CoordinationClaim> claims, PrintWriter out) throws IOException {
-            for (CoordinationClaim claim : claims) {
-                ClaimFinding finding = ClaimFinding.of(claim);
-                out.println(DisplayText.text(claim.name() + ": " + finding.summary()));
-                if (finding.verdict() instanceof CoordinationVerdict.Needed<?, ?>(var witness, var _)) {
-                    var diagram = new WitnessDiagram(witness);
-                    out.println();
-                    diagram.text().lines().forEach(line -> out.println(line.isEmpty() ? "" : "  " + line));
-                    out.println("  " + diagram.sentence());
-                    finding.placement().ifPresent(placement -> out.println("  " + placement));
-                    if (pictures != null) {
-                        Files.createDirectories(pictures);
-                        Files.writeString(
-                                pictures.resolve(claim.name().replaceAll("[^A-Za-z0-9_.-]", "_") + ".svg"),
-                                diagram.svg());
-                    }
-                }
-                out.println();
+        boolean analyse(CoordinationClaim claim, ClaimProgress progress) throws IOException {
+            ClaimFinding finding = ClaimFinding.of(claim, /* searchesAlways= */ false, progress);
+            // The search for placements can be long, so the text before it is printed first.
+            Supplier<List<Set<String>>> placements =
+                    () -> finding.needsCoordination() ? finding.placements() : List.of();
+            report(
+                    finding,
+                    claim.name() + ": ",
+                    "",
+                    json -> ScenarioJson.property(
+                            json,
+                            "enoughToOrder",
+                            placements.get().stream()
+                                    .map(set -> List.copyOf(new TreeSet<>(set)))
+                                    .toList()));
+            if (finding.needsCoordination() && isText()) {
+                print("");
+                finding.explanation().forEach(line -> print(line.isEmpty() ? "" : "  " + line));
+                placement(finding.actions(), placements.get()).ifPresent(line -> print("  " + line));
             }
-            return CommandLine.ExitCode.OK;
+            Optional<String> svg = finding.svg();
+            if (pictures != null && svg.isPresent()) {
+                Files.createDirectories(pictures);
+                Files.writeString(
+                        pictures.resolve(claim.name().replaceAll("[^A-Za-z0-9_.-]", "_") + ".svg"), svg.get());
+            }
+            print("");
+            return true;
+        }
+
+        private static Optional<String> placement(List<String> actions, List<Set<String>> enough) {
+            if (enough.isEmpty()) {
+                return Optional.empty();
+            }
+            var free = new TreeSet<>(actions);
+            free.removeAll(enough.getFirst());
+            if (free.isEmpty()) {
+                return Optional.of("Every operation must be ordered: " + listed(enough.getFirst()) + ".");
+            }
+            String others =
+                    enough.stream().skip(1).map(set -> ", or " + listed(set)).collect(Collectors.joining());
+            return Optional.of("Within the search bounds, it is enough to order: " + listed(enough.getFirst())
+                    + " (free: " + String.join(", ", free) + ")" + others + ".");
+        }
+
+        private static String listed(Set<String> actions) {
+            return String.join(" and ", new TreeSet<>(actions));
         }
     }
 
@@ -185,19 +235,20 @@ abstract class ClaimCommands implements Callable<Integer> {
             mixinStandardHelpOptions = true)
     static final class Frontier extends ClaimCommands {
         @Override
-        int look(List<CoordinationClaim> claims, PrintWriter out) {
-            for (CoordinationClaim claim : claims) {
-                out.println(DisplayText.text(claim.name() + ":"));
-                for (NamedGuarantee promise : claim.piece().promises()) {
-                    ClaimFinding finding = ClaimFinding.of(claim.promising(promise, claim.help(), claim.ordered()));
-                    out.println("  " + promise.word() + ": " + finding.summary());
-                    out.flush();
-                    if (!(finding.verdict() instanceof CoordinationVerdict.Needed)) {
-                        break;
-                    }
+        boolean analyse(CoordinationClaim claim, ClaimProgress progress) {
+            print(claim.name() + ":");
+            for (NamedGuarantee promise : claim.piece().promises()) {
+                ClaimFinding finding = ClaimFinding.of(claim.promising(promise), /* searchesAlways= */ false, progress);
+                report(
+                        finding,
+                        "  " + promise.word() + ": ",
+                        "",
+                        json -> json.writeStringProperty("promise", promise.word()));
+                if (!finding.needsCoordination()) {
+                    break;
                 }
             }
-            return CommandLine.ExitCode.OK;
+            return true;
         }
     }
 }

@@ -1,138 +1,66 @@
 package io.headgate.cli.coordination;
 
-import io.headgate.coordination.CoordinationPlacement;
-import io.headgate.coordination.CoordinationSearch;
-import io.headgate.coordination.CoordinationVerdict;
-import io.headgate.coordination.ObjectCall;
-import io.headgate.coordination.Specification;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.function.IntConsumer;
+import tools.jackson.core.JsonGenerator;
 
-/**
- * The result of checking one coordination claim.
- *
- * @param verdicts for each size that was searched, the largest last
- */
-record ClaimFinding(CoordinationClaim claim, List<CoordinationVerdict<?, ?>> verdicts) {
-    static ClaimFinding of(CoordinationClaim claim) {
-        return of(claim, CoordinationSearch::run);
-    }
-
-    /** Also where there is a proof that nothing will be found. */
-    static ClaimFinding searched(CoordinationClaim claim) {
-        return of(claim, search -> search.evenIfProven().run());
-    }
-
-    private static ClaimFinding of(
-            CoordinationClaim claim, Function<CoordinationSearch<?, ?>, CoordinationVerdict<?, ?>> look) {
-        return new ClaimFinding(
-                claim,
-                claim.searchedSizes().stream()
-                        .<CoordinationVerdict<?, ?>>map(size -> look.apply(claim.search(size)))
-                        .toList());
-    }
-
-    CoordinationVerdict<?, ?> verdict() {
-        return verdicts.get(decisive());
-    }
-
-    /** A witness for one size is one for all, even where larger ones need longer histories than were searched. */
-    private int decisive() {
-        return IntStream.range(0, verdicts.size())
-                .filter(i -> verdicts.get(i) instanceof CoordinationVerdict.Needed)
-                .max()
-                .orElse(verdicts.size() - 1);
-    }
-
-    boolean isAsExpected() {
-        return claim.expect() == null || claim.expect().holds(verdict());
-    }
-
-    /** Without the history. */
-    String summary() {
-        return switch (verdict()) {
-            case CoordinationVerdict.Needed<?, ?>(var _, var _) -> "needs coordination: " + sizes();
-            case CoordinationVerdict.Free<?, ?>(var reason) -> "needs none: " + reason;
-            case CoordinationVerdict.NotFound<?, ?>(var upTo, var histories) ->
-                "nothing found that needs coordination, up to " + upTo + size() + " (" + histories + " histories)"
-                        + stricter();
+/** The result of checking one coordination claim. */
+sealed interface ClaimFinding permits BuiltInFinding, DefinedFinding {
+    /**
+     * Checks a claim.
+     *
+     * @param searchesAlways also if there is a proof that the search finds nothing
+     * @param progress gets the length of each history that is examined, and 0 for each start state
+     * @throws ClaimException if the claim's object is defective
+     */
+    static ClaimFinding of(CoordinationClaim claim, boolean searchesAlways, IntConsumer progress) {
+        return switch (claim.piece()) {
+            case ClaimPiece.BuiltIn piece -> new BuiltInFinding(claim, piece, searchesAlways, progress);
+            case ClaimPiece.Defined piece -> new DefinedFinding(claim, piece, progress);
         };
     }
 
-    /** How many operations show it, for each size that was searched. */
-    private String sizes() {
-        var said = new ArrayList<String>();
-        for (int i = 0; i < verdicts.size(); i++) {
-            if (verdicts.get(i) instanceof CoordinationVerdict.Needed<?, ?>(var witness, var _)) {
-                String operations =
-                        said.isEmpty() ? enough(witness.size()) + " to show it" : String.valueOf(witness.size());
-                said.add(operations
-                        + (verdicts.size() == 1
-                                ? ""
-                                : " with size " + claim.searchedSizes().get(i)));
-            }
-        }
-        return String.join(", ", said);
+    CoordinationClaim claim();
+
+    boolean needsCoordination();
+
+    /** Returns false if the search found nothing, but did not exercise the design either. */
+    default boolean isConclusive() {
+        return true;
     }
 
-    private static String enough(int operations) {
-        return operations + (operations == 1 ? " operation is" : " operations are") + " enough";
+    default boolean isAsExpected() {
+        CoordinationClaim.Expectation expected = claim().expect();
+        return expected == null
+                || (isConclusive() && needsCoordination() == (expected == CoordinationClaim.Expectation.COORDINATION));
     }
 
-    private String size() {
-        return claim.piece().usualSize() == 0
-                ? ""
-                : " with size " + claim.searchedSizes().getLast();
+    long histories();
+
+    /** Returns the verdict in one line. */
+    String summary();
+
+    /** Returns the lines that qualify the verdict. */
+    default List<String> notes() {
+        return List.of();
     }
 
-    /** How far one has to look to refute a little more than was claimed, which says what the search is worth. */
-    private String stricter() {
-        Optional<CoordinationClaim> stricter = claim.stricter();
-        if (stricter.isEmpty()
-                || !(stricter.get().search(claim.searchedSizes().getLast()).run()
-                        instanceof CoordinationVerdict.Needed<?, ?>(var witness, var _))) {
-            return "";
-        }
-        String what = stricter.get().promise() == claim.promise()
-                ? "without that mechanism"
-                : "as " + stricter.get().promise().word();
-        return "; " + what + " it would need coordination, as " + witness.size()
-                + (witness.size() == 1 ? " operation shows" : " operations show");
-    }
+    /** Returns the operations of the witness with their results; empty without a witness. */
+    List<String> witness();
 
-    /** Which actions have to be ordered so that the others are free; empty if that is not known. */
-    Optional<String> placement() {
-        return claim.question() == CoordinationSearch.Question.COORDINATION
-                        && claim.help() == CoordinationClaim.Help.NONE
-                        && claim.ordered().isEmpty()
-                ? placement(claim.specification(claim.searchedSizes().get(decisive())))
-                : Optional.empty();
-    }
+    /** Returns the witness as lines of text. */
+    List<String> explanation();
 
-    private <O> Optional<String> placement(Specification<O, ?> specification) {
-        if (!(specification.operations().getFirst() instanceof ObjectCall)) {
-            return Optional.empty();
-        }
-        List<Set<String>> enough = CoordinationPlacement.of(specification, CoordinationClaim::action, claim.bounds());
-        if (enough.isEmpty()) {
-            return Optional.empty();
-        }
-        var free = new TreeSet<String>();
-        specification.operations().forEach(operation -> free.add(CoordinationClaim.action(operation)));
-        free.removeAll(enough.getFirst());
-        String others =
-                enough.stream().skip(1).map(set -> ", or " + listed(set)).collect(Collectors.joining());
-        return Optional.of("Within the search bounds, it is enough to order: " + listed(enough.getFirst()) + " (free: "
-                + String.join(", ", free) + ")" + others + ".");
-    }
+    Optional<String> svg();
 
-    private static String listed(Set<String> actions) {
-        return String.join(" and ", new TreeSet<>(actions));
-    }
+    /** Returns the names of the object's operations. */
+    List<String> actions();
+
+    /** Searches for the smallest sets of actions that must be ordered to free the others. Empty if none is known. */
+    List<Set<String>> placements();
+
+    /** Adds properties to the finding's JSON object. */
+    default void writeDetails(JsonGenerator json) {}
 }
