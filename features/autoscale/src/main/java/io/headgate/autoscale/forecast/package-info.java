@@ -3,7 +3,7 @@
  * cheaply within a loss budget. Sans-I/O: time is an argument, and loads are in units of size.
  *
  * <pre>{@code
- * var forecast = new LoadForecast(3);
+ * var forecast = new LoadForecast(new ForecastModel(RuleSet.SPENDING, 3, Math::ceil));
  * var policy = new ForecastPolicy(0.001);
  *
  * forecast.add(minute, load); // once a minute
@@ -28,12 +28,20 @@
  *   <li>{@code LoadHistory} keeps the peak and the mean of each quarter of an hour for a week. {@code LevelDrop}
  *       rescales it after a lasting drop.
  *   <li>{@code LoadOutlook} derives one load per {@code LoadEstimator} from it, and the floor for scaling down.
- *   <li>A {@code SizingRule} is an estimator with a headroom, and computes the next size from the outlook.
- *   <li>A {@code RuleReplay} for each rule runs it on the real load, and records its cost and its unserved load.
- *   <li>{@code ForecastPolicy} follows the rule that {@code LoadForecast} finds best for its budget.
+ *   <li>A {@code SizingRule} is an estimator with a headroom and a {@code ResizeStyle}, and computes the next size from
+ *       the outlook. A {@code RuleSet} lists the rules, and the prices of their loss and their reversals.
+ *   <li>The {@code RuleEnsemble} has a {@code RuleReplay} for each rule, which runs it on the real load.
+ *   <li>{@code ForecastPolicy} follows the rule that the ensemble finds best for its budget.
  * </ol>
  *
- * <p>The constants were tuned on the traces that docs/reference/autoscaling-forecast.md lists.
+ * <h2>Why the budget is a price</h2>
+ *
+ * <p>A budget can only be spent if some rule loses that much, so the spending rules include headrooms below 100%.
+ * Feeding the observed loss back into the choice was rejected: the replays round and start capacity as the target does,
+ * so their loss is close to the observed one, and feedback saved nothing. So was extrapolating the loss of large
+ * headrooms from smaller ones. Reconsider feedback if real start-up times turn out to differ much from the configured.
+ *
+ * <p>The constants were chosen on the traces that docs/benchmarks.md lists.
  */
 @NullMarked
 package io.headgate.autoscale.forecast;
