@@ -433,6 +433,13 @@ public final class Autoscaler implements AutoCloseable {
         }
 
         @Override
+        public int readyReplicas(ScalingPlan plan) {
+            Configuration now = served;
+            Proxy by = proxy;
+            return now == null || by == null ? 0 : ReadyReplicas.count(plan, now, by);
+        }
+
+        @Override
         public Actuator actuator(ScalingPlan plan) {
             return switch (plan.config().actuator()) {
                 case Advise() -> new AdvisoryActuator(plan);

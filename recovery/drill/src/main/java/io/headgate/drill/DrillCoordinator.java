@@ -10,6 +10,7 @@ import io.headgate.drill.plan.PlanReader;
 import io.headgate.drill.plan.PlanResult;
 import io.headgate.drill.plan.ProxyConfigSnapshot;
 import io.headgate.drill.plan.RunKind;
+import io.headgate.drill.plan.SiteCapacity;
 import io.headgate.drill.plan.StepGraph;
 import io.headgate.drill.readiness.FailoverReadiness;
 import io.headgate.drill.readiness.WriteExposure;
@@ -145,7 +146,8 @@ public final class DrillCoordinator {
         List<ReadinessFinding> found = switch (kind) {
             case REHEARSAL, REJOIN -> List.of();
             case DISASTER -> FailoverReadiness.writerConflicts(its, around.store());
-            case FAILOVER, FAILBACK, PRACTICE -> FailoverReadiness.of(its, from, to, around.store(), folder(file));
+            case FAILOVER, FAILBACK, PRACTICE ->
+                FailoverReadiness.of(its, kind, from, to, around.store(), folder(file));
         };
         if (kind == RunKind.DISASTER) {
             rejectWrongDirection(its, from, to);
@@ -165,7 +167,10 @@ public final class DrillCoordinator {
                 null,
                 "",
                 isForced,
-                /* drainsFirst= */ true);
+                /* drainsFirst= */ true,
+                kind != RunKind.REHEARSAL
+                        && kind != RunKind.REJOIN
+                        && SiteCapacity.of(its, around.store()).scales(to));
         if (kind == RunKind.DISASTER) {
             makeWayForDisaster(isForced);
         }
@@ -319,7 +324,12 @@ public final class DrillCoordinator {
         RunRecord over;
         try (DrillCanaries canaries = DrillCanaries.start(plan, around.folder());
                 PlanExecutor executor = new PlanExecutor(
-                        plan, folder(file), around.store(), around.prompt(), Boolean.TRUE.equals(record.forced()))) {
+                        plan,
+                        folder(file),
+                        around.store(),
+                        around.prompt(),
+                        Boolean.TRUE.equals(record.forced()),
+                        around.told())) {
             // A site that is gone serves nobody, and one who goes on with a run has no time to lose.
             if (run.kind() != RunKind.DISASTER
                     && run.kind() != RunKind.REJOIN
@@ -389,6 +399,9 @@ public final class DrillCoordinator {
         }
         List<String> notes = new ArrayList<>(List.of("Not checked in a disaster: the applications at " + run.to()
                 + ", the replication lag unless the primary answered, and whether a rollback could work."));
+        if (run.scalesFirst()) {
+            notes.add("The run asked the autoscaler for capacity at " + run.to() + ", and did not wait for it.");
+        }
         run.plan().steps().stream()
                 .filter(step -> !step.scope().includes(RunKind.DISASTER))
                 .forEach(step -> notes.add("Step " + step.name() + " is not part of a disaster and was not run."));

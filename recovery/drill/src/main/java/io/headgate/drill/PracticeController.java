@@ -1,5 +1,9 @@
 package io.headgate.drill;
 
+import io.headgate.autoscale.control.CapacityRequest;
+import io.headgate.autoscale.control.FailoverCapacity;
+import io.headgate.autoscale.control.TargetCapacity;
+import io.headgate.autoscale.control.TargetCapacity.State;
 import io.headgate.base.Attempt;
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.model.SiteDrain;
@@ -12,6 +16,8 @@ import io.headgate.drill.plan.PlanReader;
 import io.headgate.drill.plan.PlanResult;
 import io.headgate.drill.plan.PracticeSchedule;
 import io.headgate.drill.plan.ProxyConfigSnapshot;
+import io.headgate.drill.plan.RunKind;
+import io.headgate.drill.plan.SiteCapacity;
 import io.headgate.drill.readiness.ServingReadiness;
 import io.headgate.drill.run.DrillStore;
 import io.headgate.drill.run.PracticeRecord;
@@ -69,6 +75,9 @@ public final class PracticeController implements SingletonController<PracticeCon
 
     /** What is to be done. */
     public sealed interface Decision {
+        /** The target's pools are scaled for the clients. */
+        record Prepare(FailoverCapacity capacity, CapacityRequest request, Instant lastMove) implements Decision {}
+
         /** Clients leave. */
         record Begin(DrillPlan plan, Instant due, PracticeSchedule practice) implements Decision {}
 
@@ -163,7 +172,9 @@ public final class PracticeController implements SingletonController<PracticeCon
             DrillStore drills) {
         Instant now = sight.now();
         Instant due = practice.lastDue(plan.name(), now);
-        boolean isTime = due.plus(LATEST).isAfter(now)
+        CapacityRequest requested = FailoverCapacity.find(sight.store(), requestId(plan.name(), due.toString()))
+                .orElse(null);
+        boolean isTime = (due.plus(LATEST).isAfter(now) || requested != null)
                 && (last == null || Instant.parse(last.due()).isBefore(due))
                 && plan.blackouts().stream().noneMatch(hours -> hours.contain(now));
         if (!isTime
@@ -173,10 +184,42 @@ public final class PracticeController implements SingletonController<PracticeCon
             return null;
         }
         String problem = targetProblem(plan, sight);
-        return problem == null
-                ? new Decision.Begin(plan, due, practice)
-                : new Decision.Skip(new PracticeRecord(
-                        plan.name(), due.toString(), now.toString(), node, "was skipped: " + problem));
+        if (problem != null) {
+            return skip(plan, due, now, problem);
+        }
+        FailoverCapacity capacity = SiteCapacity.of(plan, sight.store());
+        if (!capacity.scales(plan.to())) {
+            return new Decision.Begin(plan, due, practice);
+        }
+        Duration timeout = capacity.timeout(plan.to());
+        if (requested == null) {
+            String id = requestId(plan.name(), due.toString());
+            CapacityRequest request = SiteCapacity.request(id, plan, RunKind.PRACTICE, plan.from(), now);
+            return new Decision.Prepare(capacity, request, now.plus(timeout).plus(practice.lasting()));
+        }
+        boolean isLate =
+                now.isAfter(Instant.ofEpochMilli(requested.sinceMillis()).plus(timeout));
+        List<TargetCapacity> targets = capacity.progress(requested, sight.nodes());
+        for (TargetCapacity target : targets) {
+            if (target.state() == State.BLOCKED || (target.state() == State.PENDING && isLate)) {
+                return skip(plan, due, now, target.describe());
+            }
+        }
+        if (isLate) {
+            return skip(plan, due, now, "the capacity that it requested would expire before its end");
+        }
+        return targets.stream().anyMatch(target -> target.state() == State.PENDING)
+                ? null
+                : new Decision.Begin(plan, due, practice);
+    }
+
+    private static String requestId(String plan, String due) {
+        return "practice of " + plan + " at " + due;
+    }
+
+    private Decision skip(DrillPlan plan, Instant due, Instant now, String problem) {
+        return new Decision.Skip(
+                new PracticeRecord(plan.name(), due.toString(), now.toString(), node, "was skipped: " + problem));
     }
 
     /** Returns why the target cannot serve; null if it can. A pool that is dead at the source too loses nothing. */
@@ -211,15 +254,21 @@ public final class PracticeController implements SingletonController<PracticeCon
     @Override
     public void act(Decision decision, LeaderLease turn) {
         switch (decision) {
+            case Decision.Prepare(var capacity, var request, var lastMove) -> {
+                capacity.request(turn, request, lastMove);
+                told.accept(request.id() + ": scaling the pools at " + request.to() + " first");
+            }
             case Decision.Begin(var plan, var due, var practice) -> begin(plan, due, practice, turn);
             case Decision.Skip(var skipped) -> {
                 DrillStore.practised(turn, skipped);
+                FailoverCapacity.release(turn, requestId(skipped.plan(), skipped.due()), /* hasClients= */ false);
                 told.accept("practice of " + skipped.plan() + " " + skipped.ending());
             }
             case Decision.End(var practised, var from, var ending) -> {
                 String words = "practice of " + practised.plan() + " " + ending;
                 turn.change(List.of(new ConfigChange.Drain(from, null, DrainOwner.PRACTICE)), words);
                 DrillStore.practised(turn, practised.ended(ending));
+                FailoverCapacity.release(turn, requestId(practised.plan(), practised.due()), /* hasClients= */ true);
                 troubles.remove(practised.plan());
                 told.accept(words);
             }

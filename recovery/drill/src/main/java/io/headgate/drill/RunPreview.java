@@ -53,8 +53,9 @@ public record RunPreview(List<Line> lines, @Nullable Long expectedMillis) {
      * What a run of this kind would do.
      *
      * @param reports of earlier runs, for the times
+     * @param scalesFirst whether the target site has autoscaled pools
      */
-    public static RunPreview of(DrillPlan plan, RunKind kind, List<DrillReport> reports) {
+    public static RunPreview of(DrillPlan plan, RunKind kind, List<DrillReport> reports, boolean scalesFirst) {
         Map<String, Duration> usual = RunTimeline.usual(reports.stream()
                 .filter(report -> report.run().plan().equals(plan.name()))
                 .toList());
@@ -63,7 +64,8 @@ public record RunPreview(List<Line> lines, @Nullable Long expectedMillis) {
         List<Line> lines = new ArrayList<>();
         boolean isKnown = true;
         long last = 0;
-        for (RunbookStep step : Runbook.of(plan, kind, kind == RunKind.FAILBACK ? plan.to() : plan.from())) {
+        for (RunbookStep step :
+                Runbook.of(plan, kind, kind == RunKind.FAILBACK ? plan.to() : plan.from(), scalesFirst)) {
             int group = 1;
             long begin = 0;
             for (String earlier : step.after()) {
@@ -92,6 +94,7 @@ public record RunPreview(List<Line> lines, @Nullable Long expectedMillis) {
         return switch (action) {
             case StepAction.Drain(var over) -> "drain clients over " + DrillPage.shown(over.toMillis());
             case StepAction.Shift(var percent, var _) -> "move " + percent + "% of the clients";
+            case StepAction.ScaleUp _ -> "scale the target's pools for the load that moves";
             case StepAction.Wait(var time) -> "wait " + DrillPage.shown(time.toMillis());
             case StepAction.Fence(var store) -> "fence " + store;
             case StepAction.Promote(var store) -> "promote " + store;

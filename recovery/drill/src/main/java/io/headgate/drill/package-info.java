@@ -40,6 +40,9 @@
  * <ul>
  *   <li><b>A disaster preempts a rehearsal.</b> A rehearsal changes nothing in production, so its lease is revoked
  *       without confirmation, and its process cleans up when it notices ({@code LeaseLossInterrupter}).
+ *   <li><b>A run announces load, and the autoscaler picks the sizes.</b> A manual override would pin a pool, and
+ *       replace an operator's. The request expires instead of ending with the runner's lease, because the clients stay
+ *       at the target when a runner dies.
  *   <li><b>A scheduled partial failover ends by itself.</b> The configuration limits how long clients are moved, so no
  *       process has to be alive to move them back.
  * </ul>

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.headgate.autoscale.control.CapacityRequest;
+import io.headgate.autoscale.control.FailoverCapacity;
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.cli.coordination.CoordinationCommand;
 import io.headgate.cli.coordination.CoordinationTable;
@@ -22,6 +24,7 @@ import io.headgate.drill.DrillCoordinator;
 import io.headgate.drill.plan.PlanReader;
 import io.headgate.drill.plan.PlanResult;
 import io.headgate.drill.plan.RunKind;
+import io.headgate.drill.run.DrillRunner;
 import io.headgate.etcd.RemoteEventStore;
 import io.headgate.events.EventCommand;
 import io.headgate.fleet.ConfigSync;
@@ -170,6 +173,7 @@ class CoordinationTableTest {
                     commitsAlone(sender -> new EventCommand.Sync(sender, 1, List.of(), List.of(), List.of()));
                 case RENEW_MACHINE -> enrolsAlone(new EnrolmentCall.Renew());
                 case ENROL -> enrolsAlone(new EnrolmentCall.RotateCa());
+                case REQUEST_CAPACITY -> requestsCapacity(store);
                 case DRILL -> drills(store);
             };
         } catch (Unavailable unavailable) {
@@ -381,6 +385,14 @@ class CoordinationTableTest {
             String response = send.apply(call);
             return response.startsWith("ok") && !response.contains("\"chain\":null");
         }
+    }
+
+    private static boolean requestsCapacity(MemberStore store) throws InterruptedException {
+        var request = CapacityRequest.of("drill 1", "east", "west", 100, /* isReturn= */ false, Instant.EPOCH);
+        return DrillRunner.inTurn(store, "alone", InstantSource.system(), lease -> {
+            new FailoverCapacity(store, List.of()).request(lease, request, Instant.EPOCH);
+            return true;
+        });
     }
 
     private boolean drills(MemberStore store) throws Exception {

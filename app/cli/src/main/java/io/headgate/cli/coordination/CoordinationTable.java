@@ -132,6 +132,11 @@ public enum CoordinationTable {
             Needs.COMMITMENT,
             "one transaction",
             "only on the side with a quorum; machines keep their access"),
+    REQUEST_CAPACITY(
+            "scale a site up before a drill moves clients",
+            Needs.COMMITMENT,
+            "a request in the store, which expires",
+            "only on the side with a quorum; no clients move"),
     DRILL(
             "run a planned or unplanned failover",
             Needs.COMMITMENT,
@@ -201,8 +206,17 @@ public enum CoordinationTable {
                 new StateGuarantee<>(StandardObjects.growingCounter(), "stays superseded", (a, b) -> a <= b);
             case COUNT -> new StateGuarantee<>(StandardObjects.growingCounter(), "stays used", (a, b) -> a <= b);
             case READ -> ConsistencyModel.LINEARIZABLE.of(StandardObjects.register(2));
-            case WRITE, LOCK, DIVIDE, BAN, CLAIM_REFRESH, SCALE, ORDER_CERTIFICATE, DELIVER, ENROL, DRILL ->
-                ConsistencyModel.LINEARIZABLE.of(StandardObjects.lease());
+            case WRITE,
+                    LOCK,
+                    DIVIDE,
+                    BAN,
+                    CLAIM_REFRESH,
+                    SCALE,
+                    ORDER_CERTIFICATE,
+                    DELIVER,
+                    ENROL,
+                    REQUEST_CAPACITY,
+                    DRILL -> ConsistencyModel.LINEARIZABLE.of(StandardObjects.lease());
             case CONFIGURE, ROLL_OUT, STEP_CANARY, PUBLISH_MAP, PUBLISH ->
                 ConsistencyModel.SEQUENTIAL.of(StandardObjects.log(3));
             case ADMIT -> StandardSpecifications.shares(2);

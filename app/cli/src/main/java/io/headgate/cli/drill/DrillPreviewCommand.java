@@ -6,6 +6,7 @@ import static io.headgate.telemetry.TextTable.Column.text;
 import io.headgate.cli.StoreClientOptions;
 import io.headgate.drill.RunPreview;
 import io.headgate.drill.plan.RunKind;
+import io.headgate.drill.plan.SiteCapacity;
 import io.headgate.drill.report.DrillReport;
 import io.headgate.drill.run.DrillStore;
 import io.headgate.telemetry.TextTable;
@@ -37,18 +38,25 @@ final class DrillPreviewCommand implements Callable<Integer> {
             description = "failover, disaster, failback, rejoin or practice (default: failover).")
     private RunKind kind = RunKind.FAILOVER;
 
-    @Option(names = "--offline", description = "Do not contact the store; omit the durations of earlier drills.")
+    @Option(names = "--offline", description = "Do not contact the store; omit autoscaling and earlier durations.")
     private boolean isOffline;
 
     @Override
     public Integer call() throws InterruptedException {
         return plan.with(valid -> {
             if (isOffline) {
-                return show(RunPreview.of(valid.plan(), kind, List.of()));
+                return show(RunPreview.of(valid.plan(), kind, List.of(), /* scalesFirst= */ false));
             }
             return DrillCommand.withStore(valid.plan(), client, store -> {
                 List<DrillReport> reports = new DrillStore(store).reports();
-                return show(RunPreview.of(valid.plan(), kind, reports));
+                String to = kind == RunKind.FAILBACK
+                        ? valid.plan().from()
+                        : valid.plan().to();
+                return show(RunPreview.of(
+                        valid.plan(),
+                        kind,
+                        reports,
+                        SiteCapacity.of(valid.plan(), store).scales(to)));
             });
         });
     }

@@ -26,6 +26,7 @@ public record ScalingBlocker(
         MISSING_METRICS,
         HELD,
         OVERRIDE,
+        FAILOVER,
         AT_MAXIMUM,
         COOL_DOWN,
         ADVISE_ONLY;
@@ -39,7 +40,7 @@ public record ScalingBlocker(
             return switch (this) {
                 case NO_QUORUM, COMPETING_AUTOSCALER, PAUSED, BACKOFF, ACTUATOR, MISSING_METRICS -> true;
                 // Every target is without a leader for a moment after a start.
-                case NO_LEADER, HELD, OVERRIDE, AT_MAXIMUM, COOL_DOWN, ADVISE_ONLY -> false;
+                case NO_LEADER, HELD, OVERRIDE, FAILOVER, AT_MAXIMUM, COOL_DOWN, ADVISE_ONLY -> false;
             };
         }
     }

@@ -7,7 +7,6 @@ import io.headgate.base.task.TaskSupervisor;
 import io.headgate.fleet.leader.ControllerContext;
 import io.headgate.fleet.leader.LeaderLease;
 import io.headgate.fleet.leader.SingletonController;
-import io.headgate.fleet.membership.NodeReport;
 import io.headgate.store.Bytes;
 import io.headgate.store.IsolationLevel;
 import io.headgate.store.KeyRange;
@@ -44,7 +43,7 @@ public final class ScalingController implements SingletonController<ControllerCo
     /** The maximum lag of the time of a pool's last request, as nodes report it. */
     private static final Duration LONGEST_REST = Duration.ofMinutes(1);
 
-    private static final String NAME = "scaling";
+    static final String NAME = "scaling";
 
     private final String name;
     private final Node node;
@@ -79,6 +78,11 @@ public final class ScalingController implements SingletonController<ControllerCo
 
         /** Replicas that it runs, by target. */
         Map<String, List<ReplicaEndpoint>> replicas();
+
+        /** Returns the number of a target's replicas to which this node would send new clients. */
+        default int readyReplicas(ScalingPlan plan) {
+            return 0;
+        }
 
         /** Creates the actuator of a target. */
         Actuator actuator(ScalingPlan plan);
@@ -163,7 +167,11 @@ public final class ScalingController implements SingletonController<ControllerCo
             loads.reset();
             return List.of();
         }
-        news.publish(sight, new NodeLoad(node.process(), node.uses()), node.replicas(), restMillis(plans));
+        news.publish(
+                sight,
+                new NodeLoad(node.process(), node.uses(), readyReplicas(plans)),
+                node.replicas(),
+                restMillis(plans));
         hear(sight.store());
         for (ScalingPlan plan : plans) {
             ScalingDecision order = sizes.order(plan.name());
@@ -173,6 +181,17 @@ public final class ScalingController implements SingletonController<ControllerCo
             }
         }
         return List.of(sight);
+    }
+
+    /** Counts only the replicas that a drill may be waiting for. */
+    private Map<String, Integer> readyReplicas(List<ScalingPlan> plans) {
+        Map<String, Integer> ready = new TreeMap<>();
+        for (CapacityRequest request : sizes.requests().values()) {
+            plans.stream()
+                    .filter(plan -> request.to().equals(plan.config().site()))
+                    .forEach(plan -> ready.put(plan.name(), node.readyReplicas(plan)));
+        }
+        return ready;
     }
 
     private void forgetOthers(List<ScalingPlan> plans) {
@@ -240,9 +259,7 @@ public final class ScalingController implements SingletonController<ControllerCo
             }
         }
         // Before any decision: otherwise a new leader would release the failover reserves.
-        SiteReserve.tell(
-                handled.values().stream().map(ControlledTarget::demand).toList(),
-                sight.now().toEpochMilli());
+        SiteReserve.tell(sizers(), sight.now().toEpochMilli());
         for (ScalingPlan plan : plans) {
             ScalingDecision order = orders.get(plan.name());
             if (order != null) {
@@ -255,6 +272,27 @@ public final class ScalingController implements SingletonController<ControllerCo
         left.addAll(sizes.problems().keySet());
         plans.forEach(plan -> left.remove(plan.name()));
         left.forEach(target -> forget(target, sight.store(), turn));
+        for (CapacityRequest request : sizes.requests().values()) {
+            if (request.isOver(sight.now().toEpochMilli())) {
+                deleteIfUnchanged(ScalingKeys.request(request.id()), request, turn);
+            }
+        }
+    }
+
+    private List<TargetSizer> sizers() {
+        return handled.values().stream().map(ControlledTarget::demand).toList();
+    }
+
+    /** Deletes an expired record, unless its owner has just renewed it. */
+    private static void deleteIfUnchanged(Bytes key, Object expired, LeaderLease turn) {
+        turn.write(transaction -> {
+            if (transaction
+                    .get(key)
+                    .filter(found -> found.value().equals(ScalingKeys.value(expired)))
+                    .isPresent()) {
+                transaction.delete(key);
+            }
+        });
     }
 
     /** Lets every node show why a target has no decision yet. */
@@ -326,9 +364,7 @@ public final class ScalingController implements SingletonController<ControllerCo
             Actuator actuator = actuator(plan);
             its.measure(() -> usage(plan, actuator), sight.now(), node.tasks());
         }
-        Set<String> nodes = nodes(plan, plans, sight.nodes());
-        TargetLoad load = TargetLoad.of(
-                plan, uses, nodes, sight.nodes().stream().map(NodeReport::node).toList());
+        TargetLoad load = TargetLoad.of(plan, plans, uses, sight.nodes());
         its.demand().hear(order, load.byNode(), load.nodes(), sight.now().toEpochMilli());
     }
 
@@ -339,7 +375,21 @@ public final class ScalingController implements SingletonController<ControllerCo
         ControlledTarget its = handled(plan, order, sight, turn);
         its.demand().want(wish(plan, sight, turn), nowMillis);
         RequiredSize need = its.demand().need(order, restMillis, nowMillis);
-        ScalingDecision next = ScalingStateMachine.next(order, need, actuator.follow(order), plan, name, nowMillis);
+        CapacityFloor floor = sizes.requests().isEmpty() && order.floor() == null
+                ? null
+                : CapacityFloor.next(
+                        order,
+                        its.demand(),
+                        its.demand().pool(sizers()),
+                        sizes.requests().values(),
+                        nowMillis);
+        ScalingDecision next = ScalingStateMachine.next(
+                order.flooredAt(floor),
+                floor == null ? need : floor.apply(need),
+                actuator.follow(order),
+                plan,
+                name,
+                nowMillis);
         if (next.size() == 0 && order.size() > 0 && loads.mayLag()) {
             // A lagging copy looks like a pool without requests, so the next poll decides.
             loads.reset();
@@ -366,18 +416,7 @@ public final class ScalingController implements SingletonController<ControllerCo
     private @Nullable ManualOverride wish(ScalingPlan plan, ControllerContext sight, LeaderLease turn) {
         ManualOverride wish = sizes.wish(plan.name());
         if (wish != null && wish.isOver(sight.now().toEpochMilli())) {
-            Bytes key = ScalingKeys.wish(plan.name());
-            boolean _ = sight.store().run(IsolationLevel.SERIALIZABLE, transaction -> {
-                turn.check(transaction);
-                boolean isStill = transaction
-                        .get(key)
-                        .filter(found -> found.value().equals(ScalingKeys.value(wish)))
-                        .isPresent();
-                if (isStill) {
-                    transaction.delete(key);
-                }
-                return isStill;
-            });
+            deleteIfUnchanged(ScalingKeys.wish(plan.name()), wish, turn);
             return null;
         }
         return wish;
@@ -412,24 +451,6 @@ public final class ScalingController implements SingletonController<ControllerCo
         var its = new ControlledTarget(turn.token(), sizer, nowMillis);
         handled.put(plan.name(), its);
         return its;
-    }
-
-    /** Nodes whose untied requests a target serves: those of its site, if other sites have targets for the pool. */
-    private static Set<String> nodes(ScalingPlan plan, List<ScalingPlan> plans, List<NodeReport> all) {
-        Set<String> nodes = new HashSet<>();
-        for (NodeReport each : all) {
-            String site = each.site();
-            boolean isElsewhere = !plan.isOnly()
-                    && !Objects.equals(site, plan.config().site())
-                    && plans.stream()
-                            .anyMatch(other ->
-                                    other.config().pool().equals(plan.config().pool())
-                                            && Objects.equals(other.config().site(), site));
-            if (!isElsewhere) {
-                nodes.add(each.node());
-            }
-        }
-        return nodes;
     }
 
     private void keep(ControlledTarget its, Store store, LeaderLease turn, long nowMillis) {

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param autoscaler a sentence that names the autoscaler that manages a paused target; null if there is none
  * @param resume a request to resume that waits for the actuator's next observation; null if there is none
  * @param blockers why the size does not follow the load; null if an earlier release wrote the decision
+ * @param floor the minimum size that a drill has requested; null if there is none
  */
 public record ScalingDecision(
         long number,
@@ -51,7 +52,8 @@ public record ScalingDecision(
         @Nullable List<Integer> expected,
         @Nullable String autoscaler,
         @Nullable ResumeRequest resume,
-        @Nullable List<ScalingBlocker> blockers) {
+        @Nullable List<ScalingBlocker> blockers,
+        @Nullable CapacityFloor floor) {
     public static final String ASLEEP = "asleep";
 
     /** The largest size that a configuration allows. A damaged record must not start more replicas. */
@@ -116,7 +118,8 @@ public record ScalingDecision(
                 List.of(size),
                 /* autoscaler= */ null,
                 /* resume= */ null,
-                List.of());
+                List.of(),
+                /* floor= */ null);
     }
 
     /** A mutable copy of a decision. */
@@ -139,6 +142,7 @@ public record ScalingDecision(
         private @Nullable String autoscaler;
         private @Nullable ResumeRequest resume;
         private @Nullable List<ScalingBlocker> blockers;
+        private @Nullable CapacityFloor floor;
 
         Draft(ScalingDecision from) {
             number = from.number;
@@ -159,6 +163,7 @@ public record ScalingDecision(
             autoscaler = from.autoscaler;
             resume = from.resume;
             blockers = from.blockers;
+            floor = from.floor;
         }
 
         ScalingDecision build() {
@@ -180,7 +185,8 @@ public record ScalingDecision(
                     expected,
                     autoscaler,
                     resume,
-                    blockers);
+                    blockers,
+                    floor);
         }
     }
 
@@ -303,6 +309,15 @@ public record ScalingDecision(
 
     ScalingDecision resuming(@Nullable ResumeRequest request) {
         return with(draft -> draft.resume = request);
+    }
+
+    /** Sets the floor. A drill is waiting for a new one, so that ends the backoff after earlier failures. */
+    ScalingDecision flooredAt(@Nullable CapacityFloor next) {
+        boolean isNew = next != null
+                && next.size() > 0
+                && (floor == null || floor.size() == 0 || !floor.request().equals(next.request()));
+        ScalingDecision floored = with(draft -> draft.floor = next);
+        return isNew && stage != Stage.STOPPED ? floored.failing(null) : floored;
     }
 
     ScalingDecision blockedBy(List<ScalingBlocker> all) {

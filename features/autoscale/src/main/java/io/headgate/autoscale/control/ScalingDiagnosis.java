@@ -34,6 +34,12 @@ public final class ScalingDiagnosis {
         if (need.held() != null) {
             blockers.add(ScalingBlocker.of(Cause.HELD, "held because " + need.held()));
         }
+        CapacityFloor floor = decision.floor();
+        if (floor != null && floor.size() > 0 && floor.size() >= need.size()) {
+            blockers.add(ScalingBlocker.of(
+                    Cause.FAILOVER,
+                    "at least " + floor.size() + " for " + floor.request() + " until " + shown(floor.untilMillis())));
+        }
         if (need.limit() != null && decision.stage() != Stage.STOPPED) {
             blockers.add(limit(need.limit(), need, plan));
         }

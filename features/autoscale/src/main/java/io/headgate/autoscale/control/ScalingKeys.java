@@ -21,6 +21,7 @@ import java.util.function.Consumer;
  *   <li>{@code /headgate/scaling/sizes/wishes/TARGET}: a {@link ManualOverride}, written by the process that handles
  *       the request.
  *   <li>{@code /headgate/scaling/sizes/resumes/TARGET}: a {@link ResumeRequest}, until the leader takes it.
+ *   <li>{@code /headgate/scaling/sizes/requests/ID}: a {@link CapacityRequest}, written by a drill.
  *   <li>{@code /headgate/scaling/sizes/problems/TARGET}: why the leader cannot make the first decision.
  *   <li>{@code /headgate/scaling/sizes/replicas/TARGET/NODE}: a node's replica addresses, under its lease.
  *   <li>{@code /headgate/scaling/sizes/calls/NODE}: since when requests wait there for a pool to wake, under its lease.
@@ -35,6 +36,7 @@ public final class ScalingKeys {
     private static final String ORDERS_ROOT = SIZES_ROOT + "orders/";
     private static final String WISHES_ROOT = SIZES_ROOT + "wishes/";
     private static final String RESUMES_ROOT = SIZES_ROOT + "resumes/";
+    private static final String REQUESTS_ROOT = SIZES_ROOT + "requests/";
     private static final String PROBLEMS_ROOT = SIZES_ROOT + "problems/";
     private static final String REPLICAS_ROOT = SIZES_ROOT + "replicas/";
     private static final String CALLS_ROOT = SIZES_ROOT + "calls/";
@@ -64,6 +66,10 @@ public final class ScalingKeys {
 
     static Bytes resume(String target) {
         return Bytes.of(RESUMES_ROOT + target);
+    }
+
+    static Bytes request(String id) {
+        return Bytes.of(REQUESTS_ROOT + id);
     }
 
     static Bytes problem(String target) {
@@ -118,6 +124,7 @@ public final class ScalingKeys {
         Map<String, Map<String, List<ReplicaEndpoint>>> replicas = new TreeMap<>();
         Map<String, ResumeRequest> resumes = new TreeMap<>();
         Map<String, String> startupProblems = new TreeMap<>();
+        Map<String, CapacityRequest> requests = new TreeMap<>();
         for (KeyValue found : store.range(POLLED, 0)) {
             String key = found.key().text();
             if (key.startsWith(ORDERS_ROOT)) {
@@ -129,6 +136,8 @@ public final class ScalingKeys {
             } else if (key.startsWith(RESUMES_ROOT)) {
                 read(found, ResumeRequest.class, problems)
                         .ifPresent(request -> resumes.put(key.substring(RESUMES_ROOT.length()), request));
+            } else if (key.startsWith(REQUESTS_ROOT)) {
+                read(found, CapacityRequest.class, problems).ifPresent(request -> requests.put(request.id(), request));
             } else if (key.startsWith(PROBLEMS_ROOT)) {
                 read(found, StartupProblem.class, problems)
                         .ifPresent(its -> startupProblems.put(key.substring(PROBLEMS_ROOT.length()), its.problem()));
@@ -139,7 +148,16 @@ public final class ScalingKeys {
                                 .put(names[1], its.replicas()));
             }
         }
-        return new ScalingSnapshot(orders, wishes, replicas, resumes, startupProblems);
+        return new ScalingSnapshot(orders, wishes, replicas, resumes, startupProblems, requests);
+    }
+
+    /** Reads the valid loads of all nodes, by node. */
+    static Map<String, NodeLoad> loads(Store store) {
+        Map<String, NodeLoad> loads = new TreeMap<>();
+        for (KeyValue found : store.range(NODES, 0)) {
+            read(found, NodeLoad.class, _ -> {}).ifPresent(load -> loads.put(node(found), load));
+        }
+        return loads;
     }
 
     /**

@@ -128,8 +128,12 @@ public record ScalingPlan(
 
     /** How many endpoints the pool has at the target's site, as configured. Backups are not replicas. */
     public int listed() {
+        return listed(config.site());
+    }
+
+    int listed(@Nullable String site) {
         return (int) pool.endpoints().stream()
-                .filter(endpoint -> Objects.equals(endpoint.site(), config.site()) && !endpoint.isBackup())
+                .filter(endpoint -> Objects.equals(endpoint.site(), site) && !endpoint.isBackup())
                 .count();
     }
 
@@ -139,6 +143,13 @@ public record ScalingPlan(
      */
     public boolean listsReplicas() {
         return config.actuator() instanceof Actuator.Exec && !config.isResized() && listed() >= config.most();
+    }
+
+    /** Whether the size is the number of the pool's endpoints at the site, so that nodes can count the replicas. */
+    boolean hasEndpointPerReplica() {
+        boolean isDiscovered =
+                isLocal() || (config.actuator() instanceof Actuator.Kubernetes cluster && cluster.service() != null);
+        return listsReplicas() || (isDiscovered && !config.isResized());
     }
 
     public ScalingTarget target() {

@@ -15,13 +15,15 @@ import org.jspecify.annotations.Nullable;
  * @param replicas the replicas that nodes run themselves, by target and node
  * @param resumes the requests to resume that the leader has not taken yet, by target
  * @param problems why the leader cannot read the size of a target that has no decision yet, by target
+ * @param requests the drills' requests for capacity, by id; some may have expired
  */
 public record ScalingSnapshot(
         Map<String, ScalingDecision> orders,
         Map<String, ManualOverride> wishes,
         Map<String, Map<String, List<ReplicaEndpoint>>> replicas,
         Map<String, ResumeRequest> resumes,
-        Map<String, String> problems) {
+        Map<String, String> problems,
+        Map<String, CapacityRequest> requests) {
     public static final ScalingSnapshot UNKNOWN = new ScalingSnapshot(Map.of(), Map.of());
 
     public ScalingSnapshot {
@@ -30,12 +32,13 @@ public record ScalingSnapshot(
         replicas = new TreeMap<>(replicas);
         resumes = new TreeMap<>(resumes);
         problems = new TreeMap<>(problems);
+        requests = new TreeMap<>(requests);
     }
 
     /** Creates the part of a snapshot that determines the endpoints of pools. */
     public ScalingSnapshot(
             Map<String, ScalingDecision> orders, Map<String, Map<String, List<ReplicaEndpoint>>> replicas) {
-        this(orders, Map.of(), replicas, Map.of(), Map.of());
+        this(orders, Map.of(), replicas, Map.of(), Map.of(), Map.of());
     }
 
     /** Returns null before the first decision. */
@@ -53,7 +56,7 @@ public record ScalingSnapshot(
     ScalingSnapshot with(String target, ScalingDecision order) {
         Map<String, ScalingDecision> all = new TreeMap<>(orders);
         all.put(target, order);
-        return new ScalingSnapshot(all, wishes, replicas, resumes, problems);
+        return new ScalingSnapshot(all, wishes, replicas, resumes, problems, requests);
     }
 
     public Map<String, List<ReplicaEndpoint>> replicas(String target) {

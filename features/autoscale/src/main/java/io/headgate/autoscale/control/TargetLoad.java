@@ -1,9 +1,11 @@
 package io.headgate.autoscale.control;
 
+import io.headgate.fleet.membership.NodeReport;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -14,11 +16,31 @@ import java.util.Set;
  * @param nodes the nodes without whose reports the load is incomplete
  */
 record TargetLoad(Map<String, NodeLoad> byNode, Set<String> nodes) {
+    /** Nodes whose untied requests a target serves: those of its site, if other sites have targets for the pool. */
+    private static Set<String> ownNodes(ScalingPlan plan, List<ScalingPlan> plans, List<NodeReport> all) {
+        Set<String> nodes = new HashSet<>();
+        for (NodeReport each : all) {
+            String site = each.site();
+            boolean isElsewhere = !plan.isOnly()
+                    && !Objects.equals(site, plan.config().site())
+                    && plans.stream()
+                            .anyMatch(other ->
+                                    other.config().pool().equals(plan.config().pool())
+                                            && Objects.equals(other.config().site(), site));
+            if (!isElsewhere) {
+                nodes.add(each.node());
+            }
+        }
+        return nodes;
+    }
+
     /**
-     * @param own the live nodes whose untied requests the target serves
-     * @param live all live nodes
+     * @param plans all targets
+     * @param all the live nodes
      */
-    static TargetLoad of(ScalingPlan plan, Map<String, NodeLoad> reports, Set<String> own, List<String> live) {
+    static TargetLoad of(
+            ScalingPlan plan, List<ScalingPlan> plans, Map<String, NodeLoad> reports, List<NodeReport> all) {
+        Set<String> own = ownNodes(plan, plans, all);
         String pool = plan.config().pool();
         String tied = plan.tiedLoad();
         if (tied == null
@@ -27,7 +49,8 @@ record TargetLoad(Map<String, NodeLoad> byNode, Set<String> nodes) {
         }
         Map<String, NodeLoad> byNode = new HashMap<>();
         Set<String> nodes = new HashSet<>(own);
-        for (String node : live) {
+        for (NodeReport live : all) {
+            String node = live.node();
             NodeLoad report = reports.get(node);
             if (report == null) {
                 nodes.add(node);

@@ -10,11 +10,15 @@ import io.headgate.autoscale.recommend.RecommenderInput;
 import io.headgate.autoscale.recommend.RecommenderState;
 import io.headgate.autoscale.recommend.RequestCounts;
 import io.headgate.autoscale.recommend.ScalingResource;
+import java.util.Collection;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +62,12 @@ final class TargetSizer {
     /** The size reserved for the load of another site; 0 for none. */
     private double reserved;
 
+    /** When the last hold ended; null if there has been none. A change of the hold replaces the sizer. */
+    private final @Nullable Long heldUntilMillis;
+
+    /** The size of the last decision. */
+    private int decided;
+
     /** Consecutive checks at which more requests were in flight than the replicas can serve. */
     private int crowded;
 
@@ -89,6 +99,7 @@ final class TargetSizer {
                 new Recommender(plan.target(), plan.settings(), Math.max(plan.leastAwake(), size), known, forecast);
         String held = plan.isWriter() ? null : plan.held();
         recommender.step(held == null ? new RecommenderInput.HoldEnd() : new RecommenderInput.Hold(held), nowMillis);
+        heldUntilMillis = recommender.state().heldUntilMillis();
         isWished = known != null && known.manual() != null;
         reserved = known == null ? 0 : known.reserved();
         measuredMillis = nowMillis;
@@ -148,14 +159,69 @@ final class TargetSizer {
         return recommender.peaks(nowMillis);
     }
 
+    /**
+     * Returns the unsmoothed load of the last minutes, by resource and minute since 1970. The requests of the current
+     * minute are those in flight now. A resource without data is absent, and so is memory.
+     */
+    Map<ScalingResource, Map<Long, Double>> recentLoads(long nowMillis) {
+        Map<ScalingResource, Map<Long, Double>> loads = new EnumMap<>(ScalingResource.class);
+        BinaryOperator<Double> combine = plan.config().isResized() ? Math::max : Double::sum;
+        long now = Math.floorDiv(nowMillis, MINUTE_MILLIS);
+        for (RecommenderInput.Usage usage : recommender.state().recent()) {
+            long minute = Math.floorDiv(usage.atMillis(), MINUTE_MILLIS);
+            if (usage.resource() != ScalingResource.MEMORY && minute >= now - PoolLoad.MINUTES) {
+                loads.computeIfAbsent(usage.resource(), _ -> new TreeMap<>()).merge(minute, usage.amount(), combine);
+            }
+        }
+        // The reports take precedence: the recommender drops a held site's samples, and keeps the spike of a shortage.
+        Map<Long, Double> reported = new TreeMap<>();
+        for (PoolLoad load : heard.pool().values()) {
+            load.minutes().forEach(each -> reported.merge(each.minute(), each.requests(), Double::sum));
+            reported.merge(now, load.requests(), Double::sum);
+        }
+        reported.forEach((minute, requests) -> loads.computeIfAbsent(ScalingResource.REQUESTS, _ -> new TreeMap<>())
+                .put(minute, requests));
+        return loads;
+    }
+
+    /** Returns whether any node reports the target's load. */
+    boolean hasNodes() {
+        return !heard.pool().isEmpty();
+    }
+
+    /** Returns the size of the last decision. */
+    int size() {
+        return decided;
+    }
+
+    /** Returns the targets of the same pool, including this one. */
+    List<TargetSizer> pool(Collection<TargetSizer> all) {
+        return all.stream()
+                .filter(each -> each.plan.config().pool().equals(plan.config().pool()))
+                .toList();
+    }
+
     /** Returns the capacity of one replica. */
     double unit(ScalingResource resource) {
         return plan.target().unit().getOrDefault(resource, 1.0);
     }
 
-    /** @param load the load if another site is lost, in fully used replicas */
-    void reserve(double load, long nowMillis) {
+    /** Returns whether the large window includes a time when other sites may have served this one's clients. */
+    boolean wasHeld(long nowMillis) {
+        return heldUntilMillis != null
+                && nowMillis - heldUntilMillis
+                        < plan.config().behavior().largeWindow().toMillis();
+    }
+
+    /**
+     * @param load the load if another site is lost, in fully used replicas
+     * @param confirmed the part of that load for which an existing reserve may grow
+     */
+    void reserve(double load, double confirmed, long nowMillis) {
         double next = FailoverReserve.floor(load, reserved);
+        if (reserved > 0 && next > reserved) {
+            next = Math.clamp(FailoverReserve.floor(confirmed, reserved), reserved, next);
+        }
         if (next != reserved) {
             reserved = next;
             recommender.step(new RecommenderInput.Reserved(next), nowMillis);
@@ -169,6 +235,7 @@ final class TargetSizer {
      * @param nodes the live nodes whose clients the target serves
      */
     void hear(ScalingDecision order, Map<String, NodeLoad> uses, Set<String> nodes, long nowMillis) {
+        decided = order.size();
         if (order.stage() == ScalingDecision.Stage.SETTLED && order.size() > 0) {
             resized(order.size(), nowMillis);
         }

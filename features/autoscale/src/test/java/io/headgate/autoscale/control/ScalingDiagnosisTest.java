@@ -63,6 +63,7 @@ class ScalingDiagnosisTest {
                 new Case(limited(Limit.MAXIMUM), "at-maximum", "the load needs more than the maximum of 9"),
                 new Case(limited(Limit.COOL_DOWN), "cool-down", "scale-down waits for the cool-down of 5m"),
                 new Case(limited(Limit.OVERRIDE), "override", "set by alice"),
+                new Case(floored(), "failover", "at least 3 for drill 7 until 1970-01-01T00:01:00Z"),
                 new Case(after(ScalingPlans.of(SETTINGS), MORE, DONE), "advise-only", "advise only: load"),
                 new Case(undecided(Map.of(), null), "no-leader", "no leader has made a decision for this entry yet"),
                 new Case(
@@ -80,13 +81,18 @@ class ScalingDiagnosisTest {
         return ScalingDiagnosis.of("api", ScalingSnapshot.UNKNOWN.with("api", decision), null);
     }
 
+    private static List<ScalingBlocker> floored() {
+        var floor = new CapacityFloor("drill 7", 3, 3, 2, 60_000, /* heldSize= */ null);
+        return ScalingDiagnosis.onLeader(ScalingDecision.first(3, PLAN, 0).flooredAt(floor), SAME, DONE, PLAN);
+    }
+
     private static List<ScalingBlocker> limited(Limit limit) {
         return after(PLAN, new RequiredSize(3, "set by alice", null, null, limit), DONE);
     }
 
     private static List<ScalingBlocker> undecided(Map<String, String> problems, @Nullable ScalingBlocker outage) {
         return ScalingDiagnosis.of(
-                "api", new ScalingSnapshot(Map.of(), Map.of(), Map.of(), Map.of(), problems), outage);
+                "api", new ScalingSnapshot(Map.of(), Map.of(), Map.of(), Map.of(), problems, Map.of()), outage);
     }
 
     @Test

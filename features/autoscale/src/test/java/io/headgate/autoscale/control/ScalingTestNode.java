@@ -22,6 +22,10 @@ abstract class ScalingTestNode implements ScalingController.Node {
         return ActuationStatus.DONE;
     }
 
+    ActuationStatus follow(ScalingPlan plan, ScalingDecision order) {
+        return follow(order);
+    }
+
     @Override
     public long process() {
         return 1;
@@ -37,7 +41,7 @@ abstract class ScalingTestNode implements ScalingController.Node {
         return new Actuator() {
             @Override
             public ActuationStatus follow(ScalingDecision order) {
-                return ScalingTestNode.this.follow(order);
+                return ScalingTestNode.this.follow(plan, order);
             }
 
             @Override

@@ -34,6 +34,14 @@ public sealed interface StepAction {
         }
     }
 
+    /** Scales the target site's pools for the load that the run moves. Only the runbook adds it; a plan cannot. */
+    record ScaleUp() implements StepAction {
+        @Override
+        public String word() {
+            return "scale";
+        }
+    }
+
     /** Time passes, such as that for which resolvers keep answers. */
     record Wait(Duration time) implements StepAction {
         @Override

@@ -163,7 +163,8 @@ public final class StepGraph {
             case StepAction.Fence(var store) -> store;
             case StepAction.Promote(var store) -> store;
             case StepAction.Rejoin(var store) -> store;
-            case StepAction.Wait _,
+            case StepAction.ScaleUp _,
+                    StepAction.Wait _,
                     StepAction.Verify _,
                     StepAction.Command _,
                     StepAction.Call _,

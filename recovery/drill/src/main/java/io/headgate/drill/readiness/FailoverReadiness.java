@@ -6,6 +6,7 @@ import io.headgate.drill.plan.DrillPlan;
 import io.headgate.drill.plan.ProxyConfigSnapshot;
 import io.headgate.drill.plan.RunKind;
 import io.headgate.drill.plan.RunbookStep;
+import io.headgate.drill.plan.SiteCapacity;
 import io.headgate.drill.plan.StepAction;
 import io.headgate.drill.plan.StepRollback;
 import io.headgate.drill.run.DrillStore;
@@ -56,15 +57,20 @@ public final class FailoverReadiness {
      * @return the worst first
      */
     public static List<ReadinessFinding> of(DrillPlan plan, Store store, Path folder) {
-        List<ReadinessFinding> found = of(plan, plan.from(), plan.to(), store, folder);
+        List<ReadinessFinding> found = of(plan, RunKind.FAILOVER, plan.from(), plan.to(), store, folder);
         new DrillStore(store).keep(ReadinessStatus.of(plan, found, Instant.now()));
         return found;
     }
 
-    /** The same for a failover from one site to another, in the plan's direction or back. */
-    public static List<ReadinessFinding> of(DrillPlan plan, String from, String to, Store store, Path folder) {
+    /** The same for a run from one site to another, in the plan's direction or back. */
+    public static List<ReadinessFinding> of(
+            DrillPlan plan, RunKind kind, String from, String to, Store store, Path folder) {
         List<ReadinessFinding> found = new ArrayList<>();
         door(plan, from, to, store, folder, found);
+        found.addAll(ScalingReadiness.of(
+                SiteCapacity.of(plan, store),
+                SiteCapacity.request("readiness", plan, kind, from, Instant.now()),
+                store));
         for (Map.Entry<String, DataStoreSpec> each : plan.stores().entrySet()) {
             Attempt<List<ReadinessFinding>> seen = Attempt.at(() -> {
                 try (DataStore data = DataStores.open(each.getKey(), each.getValue(), store)) {

@@ -9,6 +9,7 @@ import io.headgate.configuration.model.NamedLimit;
 import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.model.PoolConfig;
 import io.headgate.configuration.model.RateLimitConfig;
+import io.headgate.configuration.model.ScalingConfig;
 import io.headgate.configuration.model.SiteConfig;
 import io.headgate.dns.steering.SteeredHost;
 import io.headgate.drill.plan.DrillPlan;
@@ -197,7 +198,9 @@ public final class ProxyReadiness {
         int here = weight(pool, from);
         int there = weight(pool, to);
         String subject = "pools." + pool.name();
-        if (found.stream().anyMatch(finding -> finding.subject().equals(subject)) || here == 0) {
+        if (found.stream().anyMatch(finding -> finding.subject().equals(subject))
+                || here == 0
+                || isScaledAtTarget(pool)) {
             return;
         }
         if (there == 0) {
@@ -223,6 +226,15 @@ public final class ProxyReadiness {
                     to,
                     there);
         }
+    }
+
+    /** The endpoints of such a pool are not those in the configuration. {@link ScalingReadiness} checks it. */
+    private boolean isScaledAtTarget(PoolConfig pool) {
+        return plan.configuration() == null
+                && door.all(ObjectKind.SCALING).stream()
+                        .anyMatch(target -> target.pool().equals(pool.name())
+                                && to.equals(target.site())
+                                && !(target.actuator() instanceof ScalingConfig.Actuator.Advise));
     }
 
     private static int weight(PoolConfig pool, String site) {

@@ -104,6 +104,7 @@ final class RunbookRehearsal {
             case StepAction.Command _, StepAction.Call _ ->
                 step.scope().rehearsal().isEmpty() ? "the step has no rehearse key" : "";
             case StepAction.Confirm _ -> "a rehearsal asks no questions";
+            case StepAction.ScaleUp _ -> "a rehearsal does not scale production";
             case StepAction.Wait _ -> "a rehearsal does not wait";
             case StepAction.Verify _ -> "";
         };
@@ -157,7 +158,7 @@ final class RunbookRehearsal {
                         ? new StepOutcome.Done(result.words())
                         : new StepOutcome.Failed(result.words());
             }
-            case StepAction.Confirm _, StepAction.Wait _ ->
+            case StepAction.Confirm _, StepAction.Wait _, StepAction.ScaleUp _ ->
                 throw new IllegalStateException(step.name() + " is never rehearsed");
         };
     }

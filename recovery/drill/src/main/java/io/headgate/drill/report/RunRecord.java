@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param forced whether it was begun with {@code --force}; null in records of earlier releases
  * @param drainsFirst whether a disaster run begins by draining the lost site; null in records of release 0.3.0 and
  *     earlier, whose journals have no such step
+ * @param scalesFirst whether the run scales its target's pools; null in records of earlier releases
  */
 public record RunRecord(
         long id,
@@ -32,7 +33,8 @@ public record RunRecord(
         @Nullable String ending,
         String why,
         @Nullable Boolean forced,
-        @Nullable Boolean drainsFirst) {
+        @Nullable Boolean drainsFirst,
+        @Nullable Boolean scalesFirst) {
     /** A run that was not forced. */
     public RunRecord(
             long id,
@@ -59,11 +61,13 @@ public record RunRecord(
                 ending,
                 why,
                 /* forced= */ false,
-                /* drainsFirst= */ true);
+                /* drainsFirst= */ true,
+                /* scalesFirst= */ false);
     }
 
     /** The same, ended. */
     public RunRecord ended(String when, String how, String reason) {
-        return new RunRecord(id, kind, plan, file, from, to, begun, by, when, how, reason, forced, drainsFirst);
+        return new RunRecord(
+                id, kind, plan, file, from, to, begun, by, when, how, reason, forced, drainsFirst, scalesFirst);
     }
 }

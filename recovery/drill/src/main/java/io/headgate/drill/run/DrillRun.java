@@ -14,12 +14,21 @@ import java.time.Instant;
  * @param to the site that they come to
  * @param by who has begun it, as {@code user@machine}
  * @param drainsFirst as in {@link RunRecord}
+ * @param scalesFirst as in {@link RunRecord}
  */
 public record DrillRun(
-        long id, RunKind kind, DrillPlan plan, String from, String to, Instant begun, String by, boolean drainsFirst) {
-    /** A run that this release begins. */
+        long id,
+        RunKind kind,
+        DrillPlan plan,
+        String from,
+        String to,
+        Instant begun,
+        String by,
+        boolean drainsFirst,
+        boolean scalesFirst) {
+    /** Creates a run of this release towards a site without autoscaled pools. */
     public DrillRun(long id, RunKind kind, DrillPlan plan, String from, String to, Instant begun, String by) {
-        this(id, kind, plan, from, to, begun, by, /* drainsFirst= */ true);
+        this(id, kind, plan, from, to, begun, by, /* drainsFirst= */ true, /* scalesFirst= */ false);
     }
 
     /** Returns the run of a stored record. */
@@ -32,7 +41,8 @@ public record DrillRun(
                 record.to(),
                 Instant.parse(record.begun()),
                 record.by(),
-                Boolean.TRUE.equals(record.drainsFirst()));
+                Boolean.TRUE.equals(record.drainsFirst()),
+                Boolean.TRUE.equals(record.scalesFirst()));
     }
 
     /** Returns the site whose drain the run changes: a failback undrains its target. */

@@ -3,6 +3,7 @@ package io.headgate.drill.run;
 import io.headgate.base.Attempt;
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.drill.plan.RunGuard;
+import io.headgate.drill.plan.RunKind;
 import io.headgate.drill.plan.RunbookStep;
 import io.headgate.drill.plan.StepAction;
 import io.headgate.drill.report.RunRecord;
@@ -49,6 +50,9 @@ public final class DrillRunner {
     private static final Duration STORE_PAUSE = Duration.ofSeconds(1);
     private static final Duration LOOK_PAUSE = Duration.ofSeconds(1);
     private static final Duration GUARD_PAUSE = Duration.ofSeconds(5);
+
+    /** A request for capacity lasts for at least six minutes. */
+    private static final Duration RENEWAL_PAUSE = Duration.ofMinutes(1);
 
     /** For an executor that has its own reasons to give, and for what it has to tidy up. */
     private static final Duration GRACE = Duration.ofSeconds(10);
@@ -186,6 +190,9 @@ public final class DrillRunner {
         /** Likewise. */
         private volatile List<String> promoted = List.of();
 
+        /** Likewise, for the thread that renews the capacity. */
+        private volatile boolean holdsCapacity;
+
         private long number;
         private long lastMillis;
         private @Nullable Long wakeAtMillis;
@@ -211,6 +218,9 @@ public final class DrillRunner {
             Set<Long> heard = new HashSet<>();
             watch("words", LOOK_PAUSE, () -> listen(heard));
             watch("writes", LOOK_PAUSE, this::lookForWrites);
+            if (run.scalesFirst()) {
+                watch("capacity", RENEWAL_PAUSE, this::renewCapacity);
+            }
             for (RunGuard guard : run.plan().guards()) {
                 var since = new Instant[1];
                 watch("guard", GUARD_PAUSE, () -> look(guard, since));
@@ -221,6 +231,13 @@ public final class DrillRunner {
                         ? inputs.take()
                         : inputs.poll(Math.max(0, wake - clock.millis()), TimeUnit.MILLISECONDS);
                 take(next == null ? new Input.Tick() : next);
+            }
+            if (run.scalesFirst() && !machine.isBack()) {
+                // The capacity lasts from the end of the run. If this fails, it lasts from the previous renewal.
+                Attempt<Boolean> _ = Attempt.at(() -> {
+                    renewCapacity();
+                    return true;
+                });
             }
             return Objects.requireNonNull(over);
         }
@@ -243,6 +260,8 @@ public final class DrillRunner {
                 remember(its);
             }
             promoted = machine.isCommitted() ? List.of() : machine.promoted();
+            // A disaster has no step for it, because it must not wait.
+            holdsCapacity = run.kind() == RunKind.DISASTER || machine.holdsCapacity();
             RunRecord end = effects.stream()
                     .filter(Effect.End.class::isInstance)
                     .map(effect -> ended(((Effect.End) effect).ending()))
@@ -376,6 +395,12 @@ public final class DrillRunner {
                         default -> {} // whoever asked listens himself
                     }
                 }
+            }
+        }
+
+        private void renewCapacity() {
+            if (holdsCapacity) {
+                executor.renewCapacity(run, turn.at(clock.instant()));
             }
         }
 

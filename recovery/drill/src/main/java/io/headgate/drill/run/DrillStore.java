@@ -174,7 +174,8 @@ public final class DrillStore {
                             null,
                             "",
                             run.forced(),
-                            run.drainsFirst())));
+                            run.drainsFirst(),
+                            run.scalesFirst())));
             transaction.put(key(TEXTS, next), Bytes.of(text));
             return next;
         });

@@ -16,6 +16,7 @@ import io.headgate.drill.plan.StepRollback;
 import io.headgate.failover.DataStore;
 import io.headgate.failover.DataStoreException;
 import io.headgate.failover.stores.DataStores;
+import io.headgate.fleet.leader.LeaderLease;
 import io.headgate.probe.HttpStep;
 import io.headgate.probe.Journey;
 import io.headgate.probe.NameResolution;
@@ -34,6 +35,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,15 +57,23 @@ public final class PlanExecutor implements StepExecutor, AutoCloseable {
     private final DrillStore drills;
     private final DrainSteps drains;
     private final WriterSteps writers;
+    private final CapacitySteps capacity;
     private final OperatorPrompt prompt;
     private final boolean isForced;
     private final Map<String, DataStore> stores = new TreeMap<>();
 
     /**
      * @param folder of the plan's file
-     * @param isForced whether steps run even if their rollback might fail
+     * @param isForced whether steps run even if their rollback might fail, or the target lacks capacity
+     * @param progress receives what a long step is waiting for; called by several threads
      */
-    public PlanExecutor(DrillPlan plan, Path folder, Store store, OperatorPrompt prompt, boolean isForced) {
+    public PlanExecutor(
+            DrillPlan plan,
+            Path folder,
+            Store store,
+            OperatorPrompt prompt,
+            boolean isForced,
+            Consumer<String> progress) {
         this.isForced = isForced;
         this.plan = plan;
         this.folder = folder;
@@ -72,6 +82,7 @@ public final class PlanExecutor implements StepExecutor, AutoCloseable {
         this.prompt = prompt;
         drains = new DrainSteps(plan, store, folder);
         writers = new WriterSteps(store);
+        capacity = new CapacitySteps(store, isForced, progress);
         plan.stores().forEach((name, spec) -> stores.put(name, DataStores.open(name, spec, store)));
     }
 
@@ -133,6 +144,7 @@ public final class PlanExecutor implements StepExecutor, AutoCloseable {
         return switch (order.step().action()) {
             case StepAction.Drain(var over) -> move(order, 100, over);
             case StepAction.Shift(var percent, var _) -> move(order, percent, Duration.ZERO);
+            case StepAction.ScaleUp _ -> capacity.scaleUp(order);
             case StepAction.Wait(var time) -> {
                 TimeUnit.MILLISECONDS.sleep(time.toMillis());
                 yield new StepOutcome.Done("waited " + DurationBounds.format(time));
@@ -156,6 +168,7 @@ public final class PlanExecutor implements StepExecutor, AutoCloseable {
                     : command(order, ((StepAction.Command) action).arguments());
         }
         return switch (order.step().action()) {
+            case StepAction.ScaleUp _ -> capacity.release(order);
             case StepAction.Drain _ -> drains.undo(order, 0);
             case StepAction.Shift(var _, var before) -> drains.undo(order, before);
             case StepAction.Fence(var name) -> writers.unfence(order, moves(run, name));
@@ -295,6 +308,11 @@ public final class PlanExecutor implements StepExecutor, AutoCloseable {
         } catch (IOException e) {
             return ErrorText.of(e);
         }
+    }
+
+    @Override
+    public void renewCapacity(DrillRun run, LeaderLease lease) {
+        capacity.renew(run, lease);
     }
 
     /** Returns the data stores by name. They are closed with this. */

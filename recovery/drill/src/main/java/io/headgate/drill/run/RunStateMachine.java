@@ -159,7 +159,10 @@ public final class RunStateMachine {
             return effects;
         }
         switch (input) {
-            case Input.Taken _ -> courses.values().forEach(this::orphan);
+            case Input.Taken _ -> {
+                courses.values().forEach(this::orphan);
+                repeatScaleUp();
+            }
             case Input.Ended(var step, var _, var attempt, var outcome) -> {
                 StepProgress course = courses.get(step);
                 if (course != null && course.isUnderWay && course.attempt == attempt) {
@@ -192,6 +195,28 @@ public final class RunStateMachine {
         if (course.isSkipped) {
             skipped(course);
         }
+    }
+
+    /** The capacity may have expired while the run had no runner. Nothing waits for it once an outage has begun. */
+    private void repeatScaleUp() {
+        StepProgress scaleUp = courses.get(Runbook.SCALE_TARGET);
+        if (scaleUp != null && scaleUp.isDone && !isBack && !mayHaveAffectedClients()) {
+            scaleUp.isDone = false;
+            // A step that was checking its condition starts again afterwards.
+            courses.values().stream()
+                    .filter(course -> Runbook.mayAffectClients(course.step))
+                    .forEach(course -> course.isAt(null));
+        }
+    }
+
+    private boolean mayHaveAffectedClients() {
+        return courses.values().stream().anyMatch(course -> course.hasActed && Runbook.mayAffectClients(course.step));
+    }
+
+    /** Returns whether the run has asked for capacity at its target, and has not begun to roll that back. */
+    boolean holdsCapacity() {
+        StepProgress scaleUp = courses.get(Runbook.SCALE_TARGET);
+        return scaleUp != null && scaleUp.hasActed && scaleUp.part != StepPhase.UNDO;
     }
 
     private void commit(String reason) {
@@ -362,7 +387,11 @@ public final class RunStateMachine {
     /** Whether there may be something to put back. */
     public static boolean isUndoable(RunbookStep step) {
         return switch (step.action()) {
-            case StepAction.Drain _, StepAction.Shift _, StepAction.Fence _, StepAction.Promote _ -> true;
+            case StepAction.Drain _,
+                    StepAction.Shift _,
+                    StepAction.Fence _,
+                    StepAction.Promote _,
+                    StepAction.ScaleUp _ -> true;
             case StepAction.Command _, StepAction.Call _ -> step.undo() instanceof StepRollback.By;
             case StepAction.Wait _, StepAction.Verify _, StepAction.Confirm _, StepAction.Rejoin _ -> false;
         };

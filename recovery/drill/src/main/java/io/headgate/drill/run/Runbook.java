@@ -33,17 +33,21 @@ public final class Runbook {
 
     static final String UNDRAIN_TARGET = "undrain target site";
 
+    static final String SCALE_TARGET = "scale target site";
     static final String PRESUMED_GONE = "presumed-gone";
 
     private static final Duration CONFIRM_TIMEOUT = Duration.ofHours(4);
     private static final Duration MAX_LAG = Duration.ofSeconds(5);
     private static final Duration SHIFT_TIMEOUT = Duration.ofMinutes(1);
 
+    /** More than twice the longest {@code behavior.ready}. The step derives its own timeout from the configuration. */
+    private static final Duration SCALE_TIMEOUT = Duration.ofHours(3);
+
     private Runbook() {}
 
     /** Returns the steps in an order in which each follows those that it depends on. */
     public static List<RunbookStep> of(DrillRun run) {
-        return of(run.plan(), run.kind(), run.from(), run.drainsFirst());
+        return of(run.plan(), run.kind(), run.from(), run.drainsFirst(), run.scalesFirst());
     }
 
     /**
@@ -52,20 +56,71 @@ public final class Runbook {
      * @param from the source site of the run
      */
     public static List<RunbookStep> of(DrillPlan plan, RunKind kind, String from) {
-        return of(plan, kind, from, /* drainsFirst= */ true);
+        return of(plan, kind, from, /* scalesFirst= */ false);
     }
 
-    private static List<RunbookStep> of(DrillPlan plan, RunKind kind, String from, boolean drainsFirst) {
+    /**
+     * Returns the steps of a run, including the one that scales its target.
+     *
+     * @param scalesFirst whether the target site has autoscaled pools
+     */
+    public static List<RunbookStep> of(DrillPlan plan, RunKind kind, String from, boolean scalesFirst) {
+        return of(plan, kind, from, /* drainsFirst= */ true, scalesFirst);
+    }
+
+    private static List<RunbookStep> of(
+            DrillPlan plan, RunKind kind, String from, boolean drainsFirst, boolean scalesFirst) {
         List<RunbookStep> steps = included(from.equals(plan.from()) ? plan.steps() : plan.failbackSteps(), kind);
         return switch (kind) {
-            case FAILOVER, REHEARSAL -> steps;
+            case REHEARSAL -> steps;
+            case FAILOVER -> withScaleUp(steps, scalesFirst);
             case DISASTER -> {
                 List<RunbookStep> confirmed = behind(confirmation(plan, from), steps);
                 yield drainsFirst ? withDrain(plan, confirmed) : confirmed;
             }
-            case FAILBACK -> behind(rejoins(plan, /* attempts= */ 3, /* awaitsLag= */ true), withUndrain(plan, steps));
+            case FAILBACK ->
+                behind(
+                        rejoins(plan, /* attempts= */ 3, /* awaitsLag= */ true),
+                        withScaleUp(withUndrain(plan, steps), scalesFirst));
             case REJOIN -> rejoins(plan, /* attempts= */ 1, /* awaitsLag= */ false);
-            case PRACTICE -> practice(plan);
+            case PRACTICE -> withScaleUp(practice(plan), scalesFirst);
+        };
+    }
+
+    /**
+     * Scales the target before all of the plan's steps, since a command or an operator may start the outage too. Each
+     * step that may do so depends on it directly, because a resumed run repeats it.
+     */
+    private static List<RunbookStep> withScaleUp(List<RunbookStep> steps, boolean scalesFirst) {
+        if (!scalesFirst) {
+            return steps;
+        }
+        List<RunbookStep> all = new ArrayList<>();
+        all.add(RunbookStep.of(SCALE_TARGET, List.of(), new StepAction.ScaleUp(), SCALE_TIMEOUT));
+        for (RunbookStep step : steps) {
+            all.add(
+                    step.after().isEmpty() || mayAffectClients(step)
+                            ? step.after(Stream.concat(step.after().stream(), Stream.of(SCALE_TARGET))
+                                    .toList())
+                            : step);
+        }
+        return all;
+    }
+
+    /** Returns whether a step may move clients, or start an outage. */
+    static boolean mayAffectClients(RunbookStep step) {
+        return switch (step.action()) {
+            case StepAction.Drain _,
+                    StepAction.Shift _,
+                    StepAction.Fence _,
+                    StepAction.Promote _,
+                    StepAction.Command _,
+                    StepAction.Call _ -> true;
+            case StepAction.ScaleUp _,
+                    StepAction.Wait _,
+                    StepAction.Verify _,
+                    StepAction.Confirm _,
+                    StepAction.Rejoin _ -> false;
         };
     }
 

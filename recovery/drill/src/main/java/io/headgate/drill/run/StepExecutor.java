@@ -1,6 +1,7 @@
 package io.headgate.drill.run;
 
 import io.headgate.drill.plan.RunGuard;
+import io.headgate.fleet.leader.LeaderLease;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,9 @@ public interface StepExecutor {
      * then finds done what was done.
      */
     StepOutcome carryOut(StepTask order) throws InterruptedException;
+
+    /** Requests or renews the capacity at the run's target, which otherwise expires. Does not wait for it. */
+    default void renewCapacity(DrillRun run, LeaderLease lease) {}
 
     /** Looks whether a {@link RunGuard} of the plan holds at this moment. Gives null if so, and otherwise why not. */
     @Nullable

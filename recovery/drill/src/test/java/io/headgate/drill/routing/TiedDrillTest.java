@@ -169,7 +169,8 @@ class TiedDrillTest {
 
     private StepOutcome firstStep(RunKind kind, DrillPlan plan) throws InterruptedException {
         var run = new DrillRun(1, kind, plan, "east", "west", Instant.EPOCH, "tester");
-        try (var executor = new PlanExecutor(plan, directory, fleet.store, (_, _, _) -> {}, /* isForced= */ false)) {
+        try (var executor =
+                new PlanExecutor(plan, directory, fleet.store, (_, _, _) -> {}, /* isForced= */ false, _ -> {})) {
             return DrillRunner.inTurn(
                     fleet.store,
                     "tester",

@@ -92,7 +92,7 @@ class DrillDrainsTest {
     }
 
     private List<String> failbackFindings() {
-        return FailoverReadiness.of(PLAN.plan(), "west", "east", store, directory).stream()
+        return FailoverReadiness.of(PLAN.plan(), RunKind.FAILBACK, "west", "east", store, directory).stream()
                 .map(ReadinessFinding::id)
                 .toList();
     }

@@ -13,6 +13,11 @@ interface ScaledSystem {
     /** Returns the requests in flight at a node, which is about to report them. */
     int tell(int node);
 
+    /** Returns the replicas of a target that pass the nodes' health checks. */
+    default int readyReplicas(ScalingPlan plan) {
+        return 0;
+    }
+
     Actuator actuator(int node, ScalingPlan plan);
 
     /** Stores what operators have asked of a node. It is called again if the result is unknown. */

@@ -69,7 +69,10 @@ final class ScalingNode implements Node<ClusterMessage> {
 
     private void follow(Strand strand) {
         var loop = new ScalingController(name, new Scaled());
-        NodeReport report = NodeReport.starting(name, ScalingWorld.site(environment.self()), name, null);
+        NodeReport report = NodeReport.builder(name, name)
+                .site(ScalingWorld.site(environment.self()))
+                .revision(1)
+                .build();
         LocalConfigCopy nothing = LocalConfigCopy.of(ConfigRevision.NONE, new TreeMap<>(), FleetSecrets.first(""));
         while (true) {
             try (var client = new StrandStore(strand, environment, store::ask);
@@ -127,6 +130,11 @@ final class ScalingNode implements Node<ClusterMessage> {
         @Override
         public Map<String, List<ReplicaEndpoint>> replicas() {
             return Map.of();
+        }
+
+        @Override
+        public int readyReplicas(ScalingPlan plan) {
+            return world.readyReplicas(plan);
         }
 
         @Override

@@ -20,4 +20,9 @@ final class ScalingSimulationTest {
     void servingReplicasAreKeptAndExternalChangesAreRespected(TestCase tc) {
         Simulation.run(tc, WorkloadScalingScenario::new);
     }
+
+    @HegelTest(testCases = CASES / 2, suppressHealthCheck = HealthCheck.TOO_SLOW)
+    void aDrillKeepsItsCapacityUntilItEndsWhicheverNodeDies(TestCase tc) {
+        Simulation.run(tc, DrillScalingScenario::new);
+    }
 }

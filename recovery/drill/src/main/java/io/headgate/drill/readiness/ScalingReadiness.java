@@ -1,0 +1,47 @@
+package io.headgate.drill.readiness;
+
+import io.headgate.autoscale.control.CapacityRequest;
+import io.headgate.autoscale.control.FailoverCapacity;
+import io.headgate.autoscale.control.TargetCapacity;
+import io.headgate.fleet.membership.NodeReport;
+import io.headgate.store.Store;
+import io.headgate.telemetry.ReadinessFinding;
+import io.headgate.telemetry.ReadinessFinding.Severity;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Checks whether the target's autoscaled pools can reach the size for the load that a run would move. Stateless. */
+final class ScalingReadiness {
+    private ScalingReadiness() {}
+
+    static List<ReadinessFinding> of(FailoverCapacity capacity, CapacityRequest request, Store store) {
+        if (!capacity.scales(request.to())) {
+            return List.of();
+        }
+        return capacity.preview(request, NodeReport.all(store)).stream()
+                .flatMap(ScalingReadiness::findings)
+                .toList();
+    }
+
+    private static Stream<ReadinessFinding> findings(TargetCapacity target) {
+        String subject = "scaling." + target.target();
+        String message = "pool " + target.pool() + " " + target.detail();
+        return switch (target.state()) {
+            case READY -> Stream.empty();
+            case PENDING ->
+                Stream.of(ProxyReadiness.finding(
+                        "scales-first",
+                        Severity.NOTE,
+                        subject,
+                        message + ", so a planned run scales it first",
+                        "to have the capacity in a disaster too, use reserve: true and a min-replicas above 0"));
+            case LIMITED, BLOCKED ->
+                Stream.of(ProxyReadiness.finding(
+                        "scaling-limited",
+                        target.state() == TargetCapacity.State.BLOCKED ? Severity.CRITICAL : Severity.WARNING,
+                        subject,
+                        message,
+                        target.advice()));
+        };
+    }
+}
