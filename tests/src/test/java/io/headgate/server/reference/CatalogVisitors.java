@@ -15,14 +15,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The load that the measured map steers: clients that each cache DNS responses for their TTL, and send one request a
- * second. Thread-safe.
+ * The load on one host: 40 clients that each cache DNS responses for their TTL, and send one request a second.
+ * Thread-safe.
  */
 final class CatalogVisitors {
     static final String HOST = "catalog.example.com";
@@ -32,12 +33,16 @@ final class CatalogVisitors {
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The visitors start within one TTL, so that their cached responses expire at different times. */
-    private static final long START_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final int START_SECONDS = 5;
 
+    private final String host;
     private final SSLSocketFactory tls;
+    private final AtomicLong rejected = new AtomicLong();
+    private final AtomicLong failed = new AtomicLong();
     private final Map<String, Long> servedByAddress = new ConcurrentHashMap<>();
 
-    CatalogVisitors(Path root) throws IOException, GeneralSecurityException {
+    CatalogVisitors(Path root, String host) throws IOException, GeneralSecurityException {
+        this.host = host;
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, ReferenceClients.trusting(root), null);
         tls = context.getSocketFactory();
@@ -50,8 +55,8 @@ final class CatalogVisitors {
                 .toList();
         for (int i = 0; i < VISITORS; i++) {
             var visitor = new Visitor(new StubResolver(
-                    StubResolver.Network.EAST, i % 2 == 0 ? servers : servers.reversed(), HOST, _ -> {}));
-            long delayNanos = START_NANOS * i / VISITORS;
+                    StubResolver.Network.EAST, i % 2 == 0 ? servers : servers.reversed(), host, _ -> {}));
+            long delayNanos = i % START_SECONDS * PERIOD_NANOS + PERIOD_NANOS * i / VISITORS;
             Thread.ofVirtual().start(() -> visitor.run(System.nanoTime() + delayNanos));
         }
     }
@@ -59,6 +64,16 @@ final class CatalogVisitors {
     /** Returns the number of requests that a site has served. */
     long served(String site) {
         return servedByAddress.getOrDefault(ReferenceDeployment.nodeAddress(site), 0L);
+    }
+
+    /** Returns the number of responses with another status than 200. */
+    long rejected() {
+        return rejected.get();
+    }
+
+    /** Returns the number of requests without a response. */
+    long failed() {
+        return failed.get();
     }
 
     /** A client with one connection at a time. Confined to its thread. */
@@ -76,6 +91,7 @@ final class CatalogVisitors {
                 try {
                     request(resolver.address());
                 } catch (IOException _) {
+                    failed.incrementAndGet();
                     disconnect();
                 }
             }
@@ -87,17 +103,21 @@ final class CatalogVisitors {
                 disconnect();
                 open = connect(address);
             }
-            open.getOutputStream().write(("HEAD / HTTP/1.1\r\nHost: " + HOST + "\r\n\r\n").getBytes(US_ASCII));
+            open.getOutputStream().write(("HEAD / HTTP/1.1\r\nHost: " + host + "\r\n\r\n").getBytes(US_ASCII));
             var head = new BufferedReader(new InputStreamReader(open.getInputStream(), US_ASCII));
             String status = head.readLine();
             String line = status;
             while (line != null && !line.isEmpty()) {
                 line = head.readLine();
             }
-            if (line == null || !String.valueOf(status).startsWith("HTTP/1.1 200")) {
+            if (line == null) {
                 throw new IOException("response: " + status);
             }
-            servedByAddress.merge(address.getHostAddress(), 1L, Long::sum);
+            if (String.valueOf(status).startsWith("HTTP/1.1 200")) {
+                servedByAddress.merge(address.getHostAddress(), 1L, Long::sum);
+            } else {
+                rejected.incrementAndGet();
+            }
         }
 
         private Socket connect(InetAddress address) throws IOException {
@@ -106,7 +126,7 @@ final class CatalogVisitors {
             plain.connect(new InetSocketAddress(address, 443), TIMEOUT_MILLIS);
             plain.setSoTimeout(TIMEOUT_MILLIS);
             plain.setTcpNoDelay(true);
-            Socket secure = ReferenceClients.verifying(tls, plain, HOST);
+            Socket secure = ReferenceClients.verifying(tls, plain, host);
             socket = secure;
             return secure;
         }

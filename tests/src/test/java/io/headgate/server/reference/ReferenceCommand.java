@@ -100,6 +100,9 @@ public final class ReferenceCommand implements Callable<Integer> {
                     + " without naming them, print the console's address and token, and keep running until Ctrl-C.")
     private @Nullable List<String> onCall;
 
+    @Option(names = "--capacity", description = "Instead of faults, move the load of autoscaled pools to another site.")
+    private boolean capacity;
+
     @Option(names = "--without-agents", description = "Run PostgreSQL without fencing agents.")
     private boolean withoutAgents;
 
@@ -137,7 +140,7 @@ public final class ReferenceCommand implements Callable<Integer> {
         }
         if (onCall != null && onCall.isEmpty()) {
             System.out.println("seed " + seed);
-        } else if (given.isEmpty() && !keep && rollouts == null && !hasIncidents()) {
+        } else if (given.isEmpty() && !keep && rollouts == null && !capacity && !hasIncidents()) {
             System.out.println("seed " + seed + ": --faults " + String.join(",", names));
         }
         Path logs = Files.createTempDirectory(Files.createDirectories(ROOT.resolve("tests/target/reference")), "");
@@ -151,11 +154,12 @@ public final class ReferenceCommand implements Callable<Integer> {
 
     /** Returns the faults, the changes or the incidents of this run. */
     private List<?> steps() {
-        if (Stream.of(!given.isEmpty(), rollouts != null, incidents != null, onCall != null)
+        if (Stream.of(!given.isEmpty(), rollouts != null, incidents != null, onCall != null, capacity)
                         .filter(isGiven -> isGiven)
                         .count()
                 > 1) {
-            throw new IllegalArgumentException("--faults, --rollouts, --incidents and --on-call cannot be combined");
+            throw new IllegalArgumentException(
+                    "--faults, --rollouts, --incidents, --on-call and --capacity cannot be combined");
         }
         if (onCall != null) {
             return onCall.isEmpty() ? PlantedIncident.random(seed) : PlantedIncident.parse(onCall);
@@ -166,7 +170,7 @@ public final class ReferenceCommand implements Callable<Integer> {
         if (rollouts != null) {
             return WebsiteChange.parse(rollouts);
         }
-        return keep || !given.isEmpty()
+        return keep || capacity || !given.isEmpty()
                 ? SiteFaultSchedule.parse(given)
                 : SiteFaultSchedule.generate(seed, minutes, !withoutAgents);
     }
@@ -198,6 +202,7 @@ public final class ReferenceCommand implements Callable<Integer> {
                 "-Dkeep=" + (keep || onCall != null),
                 "-Drollouts=" + (rollouts != null)));
         command.add("-Dincidents=" + hasIncidents());
+        command.add("-Dcapacity=" + capacity);
         command.add("-Doncall=" + (onCall != null));
         if (onCall != null || (keep && incidents != null)) {
             command.add("-Dconsole=" + exposeConsole(directory));

@@ -65,7 +65,7 @@ final class ReferenceDeployment {
         return "10." + SITES.indexOf(site) + ".1.5";
     }
 
-    private static String databaseAddress(String site) {
+    static String databaseAddress(String site) {
         return "10." + SITES.indexOf(site) + ".1.20";
     }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import picocli.CommandLine;
 
-/** Runs {@code tests/reference} with ten minutes of faults, with all of its rollouts, and with all incidents. */
+/** Runs {@code tests/reference} with ten minutes of faults, all rollouts, all incidents, and autoscaled pools. */
 @Tag("system-fleet")
 @Tag("exhaustive")
 class ReferenceDeploymentTest {
@@ -31,6 +31,12 @@ class ReferenceDeploymentTest {
     @Timeout(value = 45, unit = TimeUnit.MINUTES)
     void theConsoleLeadsToTheCauseOfEachIncident() {
         assertPasses("--incidents");
+    }
+
+    @Test
+    @Timeout(value = 45, unit = TimeUnit.MINUTES)
+    void aReserveOrAPlannedDrillProvidesTheCapacityBeforeClientsArrive() {
+        assertPasses("--capacity");
     }
 
     private static void assertPasses(String... arguments) {

@@ -40,7 +40,7 @@ final class ReferenceRun {
         this.deployment = deployment;
         this.clients = clients;
         this.clientNames = clientNames;
-        steering = new ReferenceSteering(deployment, new CatalogVisitors(Path.of("root.pem")));
+        steering = new ReferenceSteering(deployment, new CatalogVisitors(Path.of("root.pem"), CatalogVisitors.HOST));
     }
 
     /** Takes the directory for logs, then the faults, the changes or the incidents. */
@@ -75,6 +75,8 @@ final class ReferenceRun {
                 incidents.printAccess(consolePort);
             }
             hasPassed = isOnCall || incidents.check(PlantedIncident.parse(steps));
+        } else if (Boolean.getBoolean("capacity")) {
+            hasPassed = new ReferenceCapacity(deployment).run();
         } else if (Boolean.getBoolean("rollouts")) {
             // The shop's clients add hosts with little traffic, which must not cause a rollback.
             run.startClients();
