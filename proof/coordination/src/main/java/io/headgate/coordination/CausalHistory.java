@@ -99,4 +99,14 @@ public record CausalHistory<O>(List<CausalEvent<O>> events) {
     public int processes() {
         return events.stream().mapToInt(CausalEvent::process).max().orElse(-1) + 1;
     }
+
+    /** Returns whether every event knew all earlier ones. */
+    public boolean isSerial() {
+        for (int i = 0; i < size(); i++) {
+            if (Long.bitCount(event(i).known()) < i) {
+                return false;
+            }
+        }
+        return true;
+    }
 }

@@ -103,6 +103,11 @@ public final class CoordinationSearch<O, A> {
     /** Examines the histories of one length. No shorter history may be a witness. */
     Optional<CoordinationWitness<O, A>> witnessOf(int length) {
         growth.meet(length, this::look);
+        return witnessSoFar();
+    }
+
+    /** Returns the best witness among the histories examined, also after the progress callback has thrown. */
+    Optional<CoordinationWitness<O, A>> witnessSoFar() {
         return Optional.ofNullable(smallest).map(this::withFirstValuesFirst);
     }
 

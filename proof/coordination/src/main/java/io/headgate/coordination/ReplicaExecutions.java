@@ -165,7 +165,7 @@ final class ReplicaExecutions<S> {
         var states = new ArrayList<S>(orders.size());
         for (int[] merge : orders) {
             S state = replay(start.state(), merge, history.all());
-            Optional<String> broken = object.brokenInvariant(state);
+            Optional<String> broken = object.brokenInvariant(state, history);
             if (broken.isPresent()) {
                 return new Violation.BrokenInvariant<>(merged(merge, state), broken.get());
             }

@@ -1,9 +1,7 @@
 package io.headgate.coordination;
 
 import io.headgate.coordination.ReplicatedObject.Request;
-import io.headgate.coordination.ReplicatedObject.Update;
-import java.util.ArrayList;
-import java.util.HashSet;
+import java.io.Serial;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -16,20 +14,49 @@ import java.util.function.IntConsumer;
  * therefore has three phases.
  *
  * <ol>
- *   <li>It collects the states that serial runs reach, nearest first. A failure here is a defect of the design that no
+ *   <li>It collects {@link StartStates}, which serial runs reach. A failure here is a defect of the design that no
  *       coordination would repair.
  *   <li>It runs a {@link CoordinationSearch} from the initial state.
- *   <li>It runs one from each of the other states, all at one length before any at the next.
+ *   <li>It runs one from each of the other states, all at one length before any at the next. When the budget
+ *       is spent, only the states nearest to a limit get the remaining lengths.
  * </ol>
  */
 public final class ReplicaSearch<S> {
+    /** The most elements by which one of the nearest states may have grown: large collections are slow to evaluate. */
+    public static final int MAX_NEAR_GROWTH = 32;
+
+    /** The most elements by which a state of a long run may have grown. */
+    public static final int MAX_FAR_GROWTH = 128;
+
     /**
-     * The bounds on start states.
+     * The bounds on start states and on work.
      *
-     * @param states the most start states, including the initial one
-     * @param histories the number after which the third phase stops, once it has examined all pairs of operations
+     * @param states the most of the nearest states, besides the initial one
+     * @param histories the budget of each phase, for histories of more than two operations
      */
-    public record StartBounds(int states, long histories) {}
+    public record StartBounds(int states, long histories) {
+        public static final long UNLIMITED = Long.MAX_VALUE;
+
+        public boolean hasBudget() {
+            return histories != UNLIMITED;
+        }
+    }
+
+    /** A reason why a state that serial runs reach was no start state. */
+    public enum Gap {
+        TOO_MANY,
+        TOO_LARGE
+    }
+
+    /** Ends an enumeration. */
+    private static final class BudgetSpent extends RuntimeException {
+        @Serial
+        private static final long serialVersionUID = 1;
+
+        BudgetSpent() {
+            super(null, null, false, false);
+        }
+    }
 
     /** The result of a search. */
     public sealed interface Verdict<S> {
@@ -41,12 +68,29 @@ public final class ReplicaSearch<S> {
         /**
          * No history within the bounds fails.
          *
+         * @param initialOperations the length up to which all histories from the initial state were examined
          * @param laterStates the number of start states besides the initial one
-         * @param laterOperations the length up to which all histories from those states were examined
-         * @param hasAllStates whether serial runs reach no other state
+         * @param farStates how many of those come from long runs
+         * @param laterOperations the length up to which all histories from all later states were examined
          */
-        record NotFound<S>(long histories, int laterStates, int laterOperations, boolean hasAllStates)
-                implements Verdict<S> {}
+        record NotFound<S>(
+                long histories,
+                int initialOperations,
+                int laterStates,
+                int farStates,
+                int laterOperations,
+                Set<Gap> gaps)
+                implements Verdict<S> {
+            /** Returns the length that every start state got. */
+            public int operations() {
+                return Math.min(initialOperations, laterOperations);
+            }
+
+            /** Returns whether serial runs reach no other state. */
+            public boolean hasAllStates() {
+                return gaps.isEmpty();
+            }
+        }
     }
 
     private final ReplicatedObject<S> object;
@@ -56,9 +100,8 @@ public final class ReplicaSearch<S> {
     private final StartBounds startBounds;
     private final IntConsumer progress;
 
-    private final List<StartState<S>> starts = new ArrayList<>();
-    private boolean hasAllStates = true;
     private long histories;
+    private Optional<ReplicaScenario<S>> failure = Optional.empty();
 
     /**
      * @param promise for the results; {@code CAUSAL} holds for every object, so it checks only the states
@@ -80,83 +123,67 @@ public final class ReplicaSearch<S> {
     }
 
     public Verdict<S> run() {
-        Optional<ReplicaScenario<S>> failure = collectStarts();
-        for (int length = 1; length <= bounds.operations() && failure.isEmpty(); length++) {
-            failure = search(starts.getFirst(), length);
-        }
-        return failure.map(this::verdict).orElseGet(this::searchLaterStarts);
+        var starts = new StartStates<>(object, promise, bounds.processes(), startBounds, () -> progress.accept(0));
+        failure = starts.collect();
+        List<StartState<S>> initial = List.of(starts.initial());
+        int initialOperations = deepen(1, initial, initial);
+        // Collecting the states has examined all histories of one operation.
+        int laterOperations = deepen(2, starts.later(), starts.laterByUrgency());
+        return failure.map(this::verdict)
+                .orElseGet(() -> new Verdict.NotFound<>(
+                        histories,
+                        initialOperations,
+                        starts.later().size(),
+                        starts.far(),
+                        laterOperations,
+                        starts.gaps()));
     }
 
-    private Verdict<S> searchLaterStarts() {
+    /** Searches one length after the other, until a failure. Returns the length that all these states got. */
+    private int deepen(int shortest, List<StartState<S>> all, List<StartState<S>> byUrgency) {
+        for (int length = shortest; length <= Math.min(2, bounds.operations()); length++) {
+            searchEach(all, length, StartBounds.UNLIMITED);
+        }
+        int complete = Math.min(2, bounds.operations());
         long before = histories;
-        // Collecting the states has examined all histories of one operation.
-        for (int length = 2; length <= bounds.operations(); length++) {
-            for (StartState<S> start : starts.subList(1, starts.size())) {
-                if (length > 2 && histories - before > startBounds.histories()) {
-                    return new Verdict.NotFound<>(histories, starts.size() - 1, length - 1, hasAllStates);
-                }
-                Optional<ReplicaScenario<S>> failure = search(start, length);
-                if (failure.isPresent()) {
-                    return verdict(failure.get());
-                }
+        List<StartState<S>> remaining = byUrgency;
+        for (int length = 3; length <= bounds.operations(); length++) {
+            long budget = Math.max(startBounds.histories() - (histories - before), startBounds.histories() / 8);
+            remaining = remaining.subList(0, searchEach(remaining, length, budget));
+            complete = remaining.size() == all.size() ? length : complete;
+        }
+        return complete;
+    }
+
+    /** Returns the number of states from which all histories of this length were examined. */
+    private int searchEach(List<StartState<S>> starts, int length, long budget) {
+        long before = histories;
+        int done = 0;
+        for (; done < starts.size() && failure.isEmpty(); done++) {
+            var specification = new ReplicatedSpecification<>(object, promise, starts.get(done));
+            // A history that fails also fails if the network is cut before its last event, so one question covers both.
+            var search = new CoordinationSearch<>(
+                            specification, mechanism, CoordinationSearch.Question.COORDINATION, bounds)
+                    .reportingTo(examined -> {
+                        if (histories - before >= budget) {
+                            throw new BudgetSpent();
+                        }
+                        histories++;
+                        progress.accept(examined);
+                    });
+            try {
+                failure = search.witnessOf(length).flatMap(witness -> specification.failure(witness.history()));
+            } catch (BudgetSpent _) {
+                failure = search.witnessSoFar().flatMap(witness -> specification.failure(witness.history()));
+                break;
             }
         }
-        return new Verdict.NotFound<>(histories, starts.size() - 1, bounds.operations(), hasAllStates);
+        return done;
     }
 
     private Verdict<S> verdict(ReplicaScenario<S> scenario) {
         return scenario.conflictingActions().isEmpty()
                 ? new Verdict.Defective<>(scenario)
                 : new Verdict.Needed<>(scenario, histories);
-    }
-
-    private Optional<ReplicaScenario<S>> search(StartState<S> start, int length) {
-        var specification = new ReplicatedSpecification<>(object, promise, start);
-        // A history that fails also fails if the network is cut before its last event, so one question covers both.
-        return new CoordinationSearch<>(specification, mechanism, CoordinationSearch.Question.COORDINATION, bounds)
-                .reportingTo(examined -> {
-                    histories++;
-                    progress.accept(examined);
-                })
-                .witnessOf(length)
-                .flatMap(witness -> specification.failure(witness.history()));
-    }
-
-    /** Returns the first failure of a serial run. */
-    private Optional<ReplicaScenario<S>> collectStarts() {
-        starts.add(StartState.initial(object.initial()));
-        Set<S> seen = new HashSet<>(Set.of(object.initial()));
-        Optional<ReplicaScenario<S>> failure = failure(starts.getFirst(), CausalHistory.empty());
-        int processes = object.isAlikeForAll() ? 1 : bounds.processes();
-        for (int i = 0; i < starts.size() && failure.isEmpty(); i++) {
-            progress.accept(0);
-            for (int process = 0; process < processes && failure.isEmpty(); process++) {
-                failure = addSuccessors(starts.get(i), process, seen);
-            }
-        }
-        return failure;
-    }
-
-    private Optional<ReplicaScenario<S>> addSuccessors(StartState<S> start, int process, Set<S> seen) {
-        for (Request<S> request : object.requests()) {
-            Optional<ReplicaScenario<S>> failure =
-                    failure(start, new CausalHistory<>(List.of(new CausalEvent<>(process, request, 0, 0))));
-            if (failure.isPresent()) {
-                return failure;
-            }
-            int serial = request.takesSerial() ? start.lastSerial(process) + 1 : 0;
-            Update<S> update = request.issue(start.state(), process, serial);
-            S next = update == null ? start.state() : update.apply(start.state());
-            if (starts.size() == startBounds.states() || !object.isWorthStartingFrom(next)) {
-                hasAllStates &= seen.contains(next);
-            } else if (seen.add(next)) {
-                starts.add(start.then(process, request, next));
-            }
-        }
-        return Optional.empty();
-    }
-
-    private Optional<ReplicaScenario<S>> failure(StartState<S> start, CausalHistory<Request<S>> history) {
-        return new ReplicatedSpecification<>(object, promise, start).failure(history);
     }
 }

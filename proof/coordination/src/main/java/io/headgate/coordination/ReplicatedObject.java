@@ -75,6 +75,16 @@ public interface ReplicatedObject<S> {
         }
     }
 
+    /** Reports that a state is too large to evaluate, although the design may be correct. */
+    final class StateTooLarge extends RuntimeException {
+        @Serial
+        private static final long serialVersionUID = 1;
+
+        public StateTooLarge() {
+            super(null, null, false, false);
+        }
+    }
+
     /** Returns every operation with every combination of arguments; at most {@link #MOST_REQUESTS}. */
     List<Request<S>> requests();
 
@@ -85,9 +95,21 @@ public interface ReplicatedObject<S> {
     /** Returns whether no request depends on its process or its serial number. */
     boolean isAlikeForAll();
 
-    /** Returns false for a state that is too large to search from. The verdict then reports incomplete coverage. */
-    boolean isWorthStartingFrom(S state);
+    /** Returns the number of elements by which a state is larger than the initial one. */
+    int growth(S state);
 
-    /** Returns the name of an invariant that the state breaks. */
-    Optional<String> brokenInvariant(S state);
+    /**
+     * Runs a request on the way to a possible start state. This does not count as having searched the state.
+     *
+     * @return empty if the guard rejects the request, an evaluation fails or an invariant breaks
+     * @throws StateTooLarge if an evaluation exceeds a limit
+     */
+    Optional<S> scout(S state, Request<S> request, int process, int serial);
+
+    /**
+     * Returns the name of an invariant that the state breaks.
+     *
+     * @param history that has led to the state
+     */
+    Optional<String> brokenInvariant(S state, CausalHistory<?> history);
 }

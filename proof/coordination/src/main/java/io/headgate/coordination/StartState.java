@@ -35,6 +35,24 @@ public final class StartState<S> {
         return new StartState<>(next, this, new Call<>(process, request), counted);
     }
 
+    /** Returns the serial number for the next request of a process. */
+    int serialFor(int process, Request<S> request) {
+        return request.takesSerial() ? serials[process] + 1 : 0;
+    }
+
+    boolean wasReachedBy(int process, Request<S> request) {
+        return last != null && last.process() == process && last.request().equals(request);
+    }
+
+    /** Returns this state and those before it, latest first. */
+    List<StartState<S>> latest(int most) {
+        var states = new ArrayList<StartState<S>>();
+        for (StartState<S> at = this; at != null && states.size() < most; at = at.previous) {
+            states.add(at);
+        }
+        return states;
+    }
+
     int lastSerial(int process) {
         return serials[process];
     }

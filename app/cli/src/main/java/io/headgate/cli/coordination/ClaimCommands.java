@@ -84,7 +84,7 @@ abstract class ClaimCommands implements Callable<Integer> {
         try (var reporter = ProgressReporter.on(spec)) {
             boolean isAsExpected = true;
             for (CoordinationClaim claim : wanted) {
-                var progress = new ClaimProgress(claim.name());
+                var progress = new ClaimProgress(claim);
                 reporter.isAt(progress);
                 isAsExpected &= analyse(claim, progress);
             }
@@ -196,7 +196,9 @@ abstract class ClaimCommands implements Callable<Integer> {
             if (finding.needsCoordination() && isText()) {
                 print("");
                 finding.explanation().forEach(line -> print(line.isEmpty() ? "" : "  " + line));
-                placement(finding.actions(), placements.get()).ifPresent(line -> print("  " + line));
+                List<Set<String>> enough = placements.get();
+                placement(finding.actions(), enough).ifPresent(line -> print("  " + line));
+                finding.placementNotes(enough).forEach(line -> print("  " + line));
             }
             Optional<String> svg = finding.svg();
             if (pictures != null && svg.isPresent()) {

@@ -33,8 +33,9 @@ sealed interface ClaimFinding permits BuiltInFinding, DefinedFinding {
 
     default boolean isAsExpected() {
         CoordinationClaim.Expectation expected = claim().expect();
-        return expected == null
-                || (isConclusive() && needsCoordination() == (expected == CoordinationClaim.Expectation.COORDINATION));
+        return isConclusive()
+                && (expected == null
+                        || needsCoordination() == (expected == CoordinationClaim.Expectation.COORDINATION));
     }
 
     long histories();
@@ -60,6 +61,11 @@ sealed interface ClaimFinding permits BuiltInFinding, DefinedFinding {
 
     /** Searches for the smallest sets of actions that must be ordered to free the others. Empty if none is known. */
     List<Set<String>> placements();
+
+    /** Returns the lines that explain what the {@link #placements} require, and may search for a cheaper order. */
+    default List<String> placementNotes(List<Set<String>> placements) {
+        return List.of();
+    }
 
     /** Adds properties to the finding's JSON object. */
     default void writeDetails(JsonGenerator json) {}

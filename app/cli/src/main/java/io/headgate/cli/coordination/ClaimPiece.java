@@ -25,9 +25,16 @@ sealed interface ClaimPiece {
     /**
      * An object that the file defines.
      *
+     * @param mayAddOperations whether the claim leaves this bound to the search; likewise {@code mayAddProcesses}
      * @param place the position and key of the claim, as messages begin
      */
-    record Defined(ObjectDefinition object, ReplicaSearch.StartBounds starts, String place) implements ClaimPiece {
+    record Defined(
+            ObjectDefinition object,
+            ReplicaSearch.StartBounds starts,
+            boolean mayAddOperations,
+            boolean mayAddProcesses,
+            String place)
+            implements ClaimPiece {
         @Override
         public List<NamedGuarantee> promises() {
             return object.promises();

@@ -35,16 +35,16 @@ import org.jspecify.annotations.Nullable;
 final class ClaimsFile {
     private static final int MAX_BYTES = 4 << 20;
     private static final int MAX_OBJECTS = 100;
-    private static final int MAX_STATES = 100_000;
+    static final int MAX_STATES = 100_000;
 
-    /** Keeps the search from later states to about a second. With the key {@code states}, it runs to the end. */
-    private static final StartBounds DEFAULT_STARTS = new StartBounds(1_000, 200_000);
+    /** Keeps a search to seconds. With the key {@code states} or {@code operations}, it runs to the end. */
+    static final StartBounds DEFAULT_STARTS = new StartBounds(1_000, 200_000);
 
     private static final Pattern HAS_OBJECTS = Pattern.compile("(?m)^objects:");
 
     /** The YAML errors that an expression without quotes causes. */
-    private static final Pattern LACKS_QUOTES =
-            Pattern.compile("YAML tags|mapping values are not allowed|invalid YAML: expected (?!.*U\\+00A0)");
+    private static final Pattern LACKS_QUOTES = Pattern.compile(
+            "YAML tags|mapping values are not allowed|invalid YAML: (expected|unexpected character) (?!.*U\\+00A0)");
 
     /** The claims of a file, or its problems. */
     sealed interface Result {
@@ -73,17 +73,41 @@ final class ClaimsFile {
         }
         var problems = new ProblemCollector();
         YamlNode root = YamlReader.read(file, text, problems);
-        List<CoordinationClaim> claims =
-                root == null ? null : new YamlValue(root, "", problems).object(new ClaimsFile()::claims);
+        if (root != null) {
+            refuseMergeKeys(root, problems);
+        }
+        List<CoordinationClaim> claims = root == null || problems.refused()
+                ? null
+                : new YamlValue(root, "", problems).object(new ClaimsFile()::claims);
         if (claims != null && !problems.refused()) {
             return new Result.Valid(claims);
         }
         var lines = new ArrayList<>(problems.texts());
         if (root == null && HAS_OBJECTS.matcher(text).find() && lines.stream().anyMatch(LACKS_QUOTES.asPredicate())) {
-            lines.add("Put an expression in double quotes if it begins with one of ! ' [ {, contains \": \", or has a"
-                    + " comma or bracket inside { }.");
+            // Removing the ! of a negation would invert the expression.
+            lines.replaceAll(
+                    line -> line.replaceFirst("YAML tags are not supported.*", "YAML reads a leading ! as a tag."));
+            lines.add(ObjectDefinitionReader.QUOTING);
         }
         return new Result.Invalid(lines);
+    }
+
+    private static void refuseMergeKeys(YamlNode node, ProblemCollector problems) {
+        if (node instanceof YamlNode.Sequence sequence) {
+            sequence.items().forEach(item -> refuseMergeKeys(item, problems));
+        } else if (node instanceof YamlNode.Mapping mapping) {
+            mapping.members().forEach((key, member) -> {
+                if (key.equals("<<")) {
+                    problems.error(
+                            Kind.SYNTAX,
+                            member.keyAt(),
+                            "",
+                            "the merge key << is not supported. Repeat the keys, or use an alias for a"
+                                    + " whole value, such as effect: *name.");
+                }
+                refuseMergeKeys(member.value(), problems);
+            });
+        }
     }
 
     private @Nullable List<CoordinationClaim> claims(YamlSection top) {
@@ -151,13 +175,19 @@ final class ClaimsFile {
     private static CoordinationClaim definedClaim(YamlValue.Named entry, YamlSection section, ObjectDefinition object) {
         section.notHere("applies only to a built-in object. Change the object's state or parameters", "size");
         Integer states = section.read("states", value -> value.integer(new IntRange(1, MAX_STATES)));
-        StartBounds starts = states == null ? DEFAULT_STARTS : new StartBounds(states, Long.MAX_VALUE);
+        StartBounds starts = states == null && !section.has("operations")
+                ? DEFAULT_STARTS
+                : new StartBounds(states == null ? DEFAULT_STARTS.states() : states, StartBounds.UNLIMITED);
         List<Help> mechanisms = List.of(Help.NONE, Help.LEADER, Help.MAJORITY, Help.LEASE);
         int named = object.namedProcesses().size();
         return new CoordinationClaim(
                 entry.name(),
                 new ClaimPiece.Defined(
-                        object, starts, entry.keyAt() + " " + entry.value().path()),
+                        object,
+                        starts,
+                        !section.has("operations"),
+                        !section.has("processes"),
+                        entry.keyAt() + " " + entry.value().path()),
                 section.read(
                         "promise",
                         object.promises().getFirst(),

@@ -1,15 +1,17 @@
 package io.headgate.cli.coordination;
 
 import io.headgate.cli.coordination.ObjectDefinition.Operation;
+import io.headgate.cli.coordination.SearchCoverage.Margin;
 import io.headgate.cli.coordination.expression.CelValues;
-import io.headgate.coordination.ConsistencyModel;
 import io.headgate.coordination.CoordinationMechanism;
 import io.headgate.coordination.CoordinationPlacement;
 import io.headgate.coordination.NamedGuarantee;
 import io.headgate.coordination.ReplicaSearch;
+import io.headgate.coordination.ReplicaSearch.Gap;
 import io.headgate.coordination.ReplicaSearch.Verdict;
 import io.headgate.coordination.ReplicatedObject.MergeOrder;
 import io.headgate.coordination.ReplicatedObject.Request;
+import io.headgate.coordination.SearchBounds;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -28,8 +31,7 @@ final class DefinedFinding implements ClaimFinding {
     private final ClaimPiece.Defined piece;
     private final ObjectDefinition object;
     private final IntConsumer progress;
-    private final SearchCoverage coverage = new SearchCoverage();
-    private final ObjectInterpreter interpreter;
+    private final DefinedSearch search;
     private final Verdict<ObjectState> verdict;
 
     /** The reasons why a search that found nothing is no evidence. */
@@ -43,24 +45,15 @@ final class DefinedFinding implements ClaimFinding {
         this.piece = piece;
         this.progress = progress;
         object = piece.object();
-        interpreter = new ObjectInterpreter(object, coverage);
-        verdict = search(claim.ordered());
+        search = search(mechanism(claim.ordered()));
+        verdict = search.verdict();
         if (verdict instanceof Verdict.NotFound<ObjectState> notFound) {
-            assessCoverage(notFound.hasAllStates());
+            assessCoverage(notFound);
         }
     }
 
-    private Verdict<ObjectState> search(Collection<String> ordered) {
-        ConsistencyModel promise = claim.promise() == NamedGuarantee.ITS_OWN
-                ? ConsistencyModel.CAUSAL
-                : ConsistencyModel.valueOf(claim.promise().name());
-        Verdict<ObjectState> found = new ReplicaSearch<>(
-                        interpreter, promise, mechanism(ordered), claim.bounds(), piece.starts(), progress)
-                .run();
-        if (found instanceof Verdict.Defective<ObjectState>(var scenario)) {
-            throw new ClaimException(new ScenarioText(object, claim.promise(), scenario).defect());
-        }
-        return found;
+    private DefinedSearch search(CoordinationMechanism<? super Request<ObjectState>> mechanism) {
+        return DefinedSearch.of(claim, piece, mechanism, progress);
     }
 
     private CoordinationMechanism<? super Request<ObjectState>> mechanism(Collection<String> ordered) {
@@ -76,15 +69,59 @@ final class DefinedFinding implements ClaimFinding {
         };
     }
 
-    private void assessCoverage(boolean hasAllStates) {
+    private void assessCoverage(Verdict.NotFound<ObjectState> notFound) {
+        SearchCoverage coverage = search.coverage();
+        if (!coverage.typeErrors().isEmpty()) {
+            throw new ClaimException(coverage.typeErrors());
+        }
+        coverage.assessUse(object, doubts::add, warnings::add);
         if (claim.bounds().operations() < 2 || claim.bounds().processes() < 2) {
             doubts.add(piece.place() + ": these bounds allow no concurrent operations. Use at least 2 operations and"
                     + " 2 processes.");
+        } else if (!coverage.hasConcurrency() && !claim.isCoordinated() && doubts.isEmpty()) {
+            doubts.add(piece.place() + ": no two operations ever ran concurrently. Check the guards. If one process is"
+                    + " meant to run everything, add with: leader.");
         }
-        coverage.assess(object, hasAllStates, doubts::add, warnings::add);
+        int processes = search.bounds().processes();
+        for (String unused : object.processNames().stream().skip(processes).toList()) {
+            object.operations().stream()
+                    .filter(operation ->
+                            operation.expressions().anyMatch(expression -> expression.comparesWith(unused)))
+                    .forEach(operation -> doubts.add(operation.place() + ": names the process " + unused
+                            + ", but only the first " + processes + " ran. Raise processes."));
+        }
+        if (!notFound.hasAllStates()) {
+            coverage.assessLimits(advice(notFound.gaps()), doubts::add, warnings::add);
+        }
+        List<Margin> open = search.openMargins();
+        for (Margin margin : coverage.margins()) {
+            if (open.contains(margin)) {
+                doubts.add(margin.description() + " More of them may break it. Raise operations or processes.");
+            } else {
+                warnings.add(margin.description() + " Longer histories came no closer.");
+            }
+        }
         if (claim.promise() == NamedGuarantee.CAUSAL && object.invariants().isEmpty()) {
             warnings.add(piece.place() + ": the object has no invariants, and the results of every object are causal.");
         }
+    }
+
+    private String advice(Set<Gap> gaps) {
+        if (gaps.contains(Gap.TOO_LARGE)) {
+            return "Use smaller numbers: whatever states is, collections grow by at most "
+                    + ReplicaSearch.MAX_NEAR_GROWTH + " elements, or " + ReplicaSearch.MAX_FAR_GROWTH
+                    + " in a long run.";
+        }
+        return piece.starts().states() < ClaimsFile.MAX_STATES
+                ? "Use smaller numbers, or raise states."
+                : "Use smaller numbers.";
+    }
+
+    /** Returns the bounds that every start state got. */
+    private SearchBounds searched() {
+        return verdict instanceof Verdict.NotFound<ObjectState> notFound
+                ? new SearchBounds(notFound.operations(), search.bounds().processes())
+                : search.bounds();
     }
 
     @Override
@@ -121,8 +158,9 @@ final class DefinedFinding implements ClaimFinding {
     public String summary() {
         return scenario()
                 .map(DefinedFinding::conflict)
-                .orElseGet(() -> (isConclusive() ? "nothing found that needs coordination" : "inconclusive")
-                        + ", up to " + claim.bounds() + " (" + histories() + " histories)");
+                .orElseGet(
+                        () -> (isConclusive() ? "nothing found that needs coordination" : "inconclusive") + ", up to "
+                                + searched() + " (" + histories() + (histories() == 1 ? " history)" : " histories)"));
     }
 
     private static String conflict(ScenarioText text) {
@@ -141,7 +179,10 @@ final class DefinedFinding implements ClaimFinding {
         }
         var notes = new ArrayList<>(doubts);
         warnings.forEach(warning -> notes.add("warning: " + warning));
-        notes.add("initial state: " + ScenarioText.shortened(interpreter.initial()));
+        notes.add("initial state: " + ScenarioText.shortened(new ObjectState(object.state()))
+                + (notFound.initialOperations() > notFound.operations()
+                        ? ", with up to " + notFound.initialOperations() + " operations from it"
+                        : ""));
         notes.add("later states: " + laterStates(notFound));
         notes.add("operations: "
                 + object.operations().stream().map(DefinedFinding::signature).collect(Collectors.joining(", ")));
@@ -156,13 +197,20 @@ final class DefinedFinding implements ClaimFinding {
     }
 
     private static String laterStates(Verdict.NotFound<ObjectState> notFound) {
-        String each = ", with up to " + notFound.laterOperations() + " operations from each";
-        if (notFound.hasAllStates()) {
-            return notFound.laterStates() == 0
-                    ? "none"
-                    : "all " + notFound.laterStates() + " that serial runs reach" + each;
+        int count = notFound.laterStates();
+        if (count == 0) {
+            return "none";
         }
-        return "only the nearest " + notFound.laterStates() + " that serial runs reach" + each;
+        String which;
+        if (notFound.hasAllStates()) {
+            which = (count == 1 ? "the only one" : "all " + count) + " that serial runs reach";
+        } else {
+            which = "only the nearest " + (count - notFound.farStates()) + " that serial runs reach"
+                    + (notFound.farStates() == 0 ? "" : " and " + notFound.farStates() + " from long runs");
+        }
+        int length = notFound.laterOperations();
+        return which + ", with up to " + length + (length == 1 ? " operation" : " operations") + " from "
+                + (count == 1 ? "it" : "each");
     }
 
     private static String signature(Operation operation) {
@@ -215,8 +263,32 @@ final class DefinedFinding implements ClaimFinding {
             return List.of();
         }
         List<Set<String>> enough = CoordinationPlacement.of(
-                actions(), ordered -> !ordered.isEmpty() && search(ordered) instanceof Verdict.NotFound);
+                actions(),
+                ordered -> !ordered.isEmpty() && search(mechanism(ordered)).isClear());
         return enough.isEmpty() ? List.of(Set.copyOf(actions())) : enough;
+    }
+
+    @Override
+    public List<String> placementNotes(List<Set<String>> placements) {
+        if (placements.isEmpty() || placements.getFirst().size() == actions().size()) {
+            return List.of();
+        }
+        var notes = new ArrayList<String>();
+        notes.add("An ordered operation is ordered with all operations, also the free ones, so it must"
+                + " synchronize with every site.");
+        CoordinationPlacement.of(actions(), this::isEnoughAmongThemselves).stream()
+                .findFirst()
+                .ifPresent(group ->
+                        notes.add("Alternatively, order only these among themselves, for example through one leader: "
+                                + String.join(" and ", new TreeSet<>(group)) + "."));
+        return notes;
+    }
+
+    private boolean isEnoughAmongThemselves(Set<String> group) {
+        return !group.isEmpty()
+                && search(CoordinationMechanism.<Request<ObjectState>>of(
+                                (one, other) -> !group.contains(one.action()) || !group.contains(other.action())))
+                        .isClear();
     }
 
     @Override
@@ -231,8 +303,8 @@ final class DefinedFinding implements ClaimFinding {
             ScenarioJson.property(json, "warnings", warnings);
             ScenarioJson.property(json, "checked", checks());
             json.writeObjectPropertyStart("bounds");
-            json.writeNumberProperty("operations", claim.bounds().operations());
-            json.writeNumberProperty("processes", claim.bounds().processes());
+            json.writeNumberProperty("operations", searched().operations());
+            json.writeNumberProperty("processes", searched().processes());
             ScenarioJson.property(json, "initialState", object.state());
             json.writeNumberProperty("laterStates", notFound.laterStates());
             json.writeNumberProperty("laterOperations", notFound.laterOperations());

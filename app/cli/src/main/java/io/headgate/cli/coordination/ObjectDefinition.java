@@ -68,10 +68,14 @@ record ObjectDefinition(
             Map<String, Formula> effect,
             @Nullable Formula result) {
         boolean mentions(String variable) {
+            return expressions().anyMatch(expression -> expression.mentions(variable));
+        }
+
+        Stream<CelExpression> expressions() {
             return Stream.of(Stream.of(guard, result), lets.values().stream(), effect.values().stream())
                     .flatMap(formulas -> formulas)
                     .filter(Objects::nonNull)
-                    .anyMatch(formula -> formula.expression().mentions(variable));
+                    .map(Formula::expression);
         }
 
         /** Returns the number of combinations of arguments, or more than any limit. */
@@ -83,7 +87,11 @@ record ObjectDefinition(
     }
 
     List<String> processNames() {
-        return namedProcesses.isEmpty() ? WitnessDiagram.PROCESSES : namedProcesses;
+        return processNames(namedProcesses);
+    }
+
+    static List<String> processNames(List<String> named) {
+        return named.isEmpty() ? WitnessDiagram.PROCESSES : named;
     }
 
     List<String> actions() {

@@ -6,6 +6,7 @@ import io.headgate.cli.coordination.expression.CelExpression;
 import io.headgate.cli.coordination.expression.CelValues;
 import io.headgate.cli.coordination.expression.ExpressionException;
 import io.headgate.cli.coordination.expression.ExpressionScope;
+import io.headgate.cli.coordination.expression.TypeAdvice;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.TextRule;
 import io.headgate.configuration.yaml.YamlNode;
@@ -23,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one entry of a claims file's {@code objects}, and compiles its expressions. Used for one read. */
@@ -31,6 +33,13 @@ final class ObjectDefinitionReader {
     private static final int MAX_ENTRIES = 64;
 
     private static final String LITERAL = "a boolean, a whole number, a string, a list or a mapping";
+
+    static final String QUOTING =
+            "Put an expression in double quotes if it begins with one of ! ' [ {, contains \": \" or"
+                    + " \" #\", or has a comma or bracket inside { }.";
+
+    /** The syntax errors of an expression that YAML has cut short. */
+    private static final Pattern CUT_SHORT = Pattern.compile("unexpected end of the expression|Close the string");
 
     private final Map<String, Object> state = new LinkedHashMap<>();
     private final Map<String, String> stateTypes = new LinkedHashMap<>();
@@ -75,7 +84,7 @@ final class ObjectDefinitionReader {
         List<Operation> operations = section.require(
                 "operations",
                 value -> someEntries(value).stream()
-                        .map(entry -> entry.value().object(keys -> operation(entry, keys)))
+                        .map(entry -> entry.value().object(keys -> operation(entry, keys, processes)))
                         .filter(Objects::nonNull)
                         .toList());
         var invariants = new LinkedHashMap<String, Formula>();
@@ -104,9 +113,10 @@ final class ObjectDefinitionReader {
         return names;
     }
 
-    private Operation operation(Named named, YamlSection section) {
-        ExpressionScope scope =
-                stateScope.with(ObjectDefinition.PROCESS, "string").with(ObjectDefinition.ID, "string");
+    private Operation operation(Named named, YamlSection section, List<String> processes) {
+        ExpressionScope scope = stateScope
+                .withChoice(ObjectDefinition.PROCESS, ObjectDefinition.processNames(processes))
+                .with(ObjectDefinition.ID, "string");
         var parameters = new LinkedHashMap<String, List<Object>>();
         for (Named entry : entries(section, "parameters")) {
             List<Object> domain = domain(entry.value());
@@ -186,7 +196,10 @@ final class ObjectDefinitionReader {
             if (!found.equals(type)
                     && !found.equals(ExpressionScope.ANY_TYPE)
                     && !type.equals(ExpressionScope.ANY_TYPE)) {
-                return value.error(Kind.TYPE, "the expression has type " + found + " (expected: " + type + ")");
+                return value.error(
+                        Kind.TYPE,
+                        "the expression has type " + found + " (expected: " + type + ")"
+                                + TypeAdvice.forMixing(List.of(found, type)));
             }
             return new Formula(expression, value, type);
         } catch (ExpressionException e) {
@@ -198,7 +211,11 @@ final class ObjectDefinitionReader {
                                     .lines()
                                     .findFirst()
                                     .orElse(""));
-            return value.errorAtCharacter(e.offset(), Kind.SYNTAX, e.problem() + near);
+            boolean isUnquoted = scalar.contentColumns() == 0;
+            String problem = isUnquoted && CUT_SHORT.matcher(e.problem()).find()
+                    ? e.problem().replaceFirst("\\.?$", ". ") + QUOTING
+                    : e.problem() + near;
+            return value.errorAtCharacter(e.offset(), Kind.SYNTAX, problem);
         }
     }
 

@@ -2,10 +2,11 @@ package io.headgate.cli.coordination;
 
 import io.headgate.cli.coordination.ObjectDefinition.Formula;
 import io.headgate.cli.coordination.ObjectDefinition.Operation;
-import io.headgate.cli.coordination.expression.CelExpression.Comparison;
+import io.headgate.cli.coordination.expression.CelExpression.Observer;
 import io.headgate.cli.coordination.expression.CelValues;
 import io.headgate.cli.coordination.expression.ExpressionException;
 import io.headgate.cli.coordination.expression.ExpressionScope;
+import io.headgate.coordination.CausalHistory;
 import io.headgate.coordination.ReplicatedObject;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,8 +25,10 @@ final class ObjectInterpreter implements ReplicatedObject<ObjectState> {
     /** The caches are cleared when their entries and values add up to this, which bounds memory. */
     private static final int MAX_CACHED = 500_000;
 
-    /** A state that has grown by more elements is no start state: evaluation slows down as collections grow. */
-    private static final int MAX_GROWTH = 32;
+    private static final Observer UNOBSERVED = (_, _, _) -> {};
+
+    /** A state is checked again when a serial run reaches it, because coverage tells the two apart. */
+    private record Check(ObjectState state, boolean isSerial) {}
 
     private record Decision(ObjectState state, Call call, int process, int serial) {}
 
@@ -42,7 +45,7 @@ final class ObjectInterpreter implements ReplicatedObject<ObjectState> {
     private final Map<Message, Effect> effects = new HashMap<>();
     private final Map<Application, ObjectState> applications = new HashMap<>();
     private final Map<ObjectState, ObjectState> states = new HashMap<>();
-    private final Map<ObjectState, Optional<String>> brokenInvariants = new HashMap<>();
+    private final Map<Check, Optional<String>> brokenInvariants = new HashMap<>();
     private int cached;
 
     private final SearchCoverage coverage;
@@ -96,20 +99,51 @@ final class ObjectInterpreter implements ReplicatedObject<ObjectState> {
     }
 
     @Override
-    public boolean isWorthStartingFrom(ObjectState state) {
-        return state.size() <= initial.size() + MAX_GROWTH;
+    public int growth(ObjectState state) {
+        return state.size() - initial.size();
     }
 
     @Override
-    public Optional<String> brokenInvariant(ObjectState state) {
+    public Optional<ObjectState> scout(ObjectState state, Request<ObjectState> request, int process, int serial) {
+        var call = (Call) request;
+        try {
+            return call.message(new Decision(state, call, process, serial), _ -> UNOBSERVED)
+                    .map(message -> assign(state, message, _ -> UNOBSERVED))
+                    .filter(next -> firstBroken(next, _ -> UNOBSERVED).isEmpty());
+        } catch (EvaluationFailure _) {
+            return Optional.empty(); // The search from the state before reports it.
+        } catch (ClaimException _) {
+            throw new StateTooLarge();
+        }
+    }
+
+    @Override
+    public Optional<String> brokenInvariant(ObjectState state, CausalHistory<?> history) {
+        boolean isSerial = history.isSerial();
+        if (!isSerial) {
+            coverage.ranConcurrently();
+        }
         return cached(
                 brokenInvariants,
-                state,
-                _ -> definition.invariants().entrySet().stream()
-                        .filter(invariant -> evaluate(invariant.getValue(), state, Map.of(), null)
-                                .equals(false))
-                        .map(Map.Entry::getKey)
-                        .findFirst());
+                new Check(state, isSerial),
+                _ -> firstBroken(state, formula -> coverage.ofInvariant(formula, isSerial, history.size())));
+    }
+
+    private Optional<String> firstBroken(ObjectState state, Function<Formula, Observer> observers) {
+        return definition.invariants().entrySet().stream()
+                .filter(invariant -> evaluate(invariant.getValue(), state, Map.of(), null, observers)
+                        .equals(false))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    private ObjectState assign(ObjectState state, Message message, Function<Formula, Observer> observers) {
+        var next = new LinkedHashMap<>(state.variables());
+        Call call = message.call();
+        call.operation
+                .effect()
+                .forEach((name, formula) -> next.put(name, evaluate(formula, state, message.bound(), call, observers)));
+        return new ObjectState(next);
     }
 
     private <K, V> V cached(Map<K, V> cache, K key, Function<K, V> compute) {
@@ -127,7 +161,12 @@ final class ObjectInterpreter implements ReplicatedObject<ObjectState> {
     }
 
     /** @param call null for an invariant */
-    private Object evaluate(Formula formula, ObjectState state, Map<String, Object> bound, @Nullable Call call) {
+    private Object evaluate(
+            Formula formula,
+            ObjectState state,
+            Map<String, Object> bound,
+            @Nullable Call call,
+            Function<Formula, Observer> observers) {
         String problem;
         try {
             Object value = formula.expression()
@@ -135,13 +174,7 @@ final class ObjectInterpreter implements ReplicatedObject<ObjectState> {
                             name -> bound.containsKey(name)
                                     ? bound.get(name)
                                     : state.variables().get(name),
-                            (comparison, holds, distance) -> {
-                                if (call == null) {
-                                    coverage.comparedInInvariant(formula, comparison, distance);
-                                } else if (call.dependsOnState(comparison)) {
-                                    coverage.comparedInOperation(formula, comparison, holds);
-                                }
-                            });
+                            observers.apply(formula));
             if (formula.type().equals(ExpressionScope.ANY_TYPE)
                     || formula.type().equals(CelValues.typeName(value))) {
                 cached += CelValues.size(value);
@@ -169,11 +202,13 @@ final class ObjectInterpreter implements ReplicatedObject<ObjectState> {
         private final Operation operation;
         private final Map<String, Object> arguments;
         private final boolean takesSerial;
+        private final String text;
 
         Call(Operation operation, Map<String, Object> arguments) {
             this.operation = operation;
             this.arguments = arguments;
             takesSerial = operation.mentions(ObjectDefinition.ID);
+            text = operation.name() + (arguments.isEmpty() ? "" : "(" + CelValues.assignments(arguments) + ")");
         }
 
         @Override
@@ -191,8 +226,10 @@ final class ObjectInterpreter implements ReplicatedObject<ObjectState> {
             return takesSerial;
         }
 
-        boolean dependsOnState(Comparison comparison) {
-            return !arguments.keySet().containsAll(comparison.variables());
+        /** @param origin the name of the process; null if it makes no difference */
+        Function<Formula, Observer> observers(@Nullable Object origin) {
+            String label = origin == null ? text : text + " at " + origin;
+            return formula -> coverage.ofOperation(formula, label, arguments.keySet());
         }
 
         @Override
@@ -202,6 +239,15 @@ final class ObjectInterpreter implements ReplicatedObject<ObjectState> {
         }
 
         private Optional<Effect> decide(Decision decision) {
+            Optional<Message> message = message(
+                    decision,
+                    observers(isAlikeForAll ? null : definition.processNames().get(decision.process())));
+            coverage.decided(operation, message.isPresent());
+            return message.map(accepted -> cached(effects, accepted, Effect::new));
+        }
+
+        /** Returns empty if the guard is false. */
+        Optional<Message> message(Decision decision, Function<Formula, Observer> observers) {
             ObjectState state = decision.state();
             var bound = new HashMap<>(arguments);
             if (!isAlikeForAll) {
@@ -210,20 +256,18 @@ final class ObjectInterpreter implements ReplicatedObject<ObjectState> {
                 bound.put(ObjectDefinition.ID, process + "#" + decision.serial());
             }
             Formula guard = operation.guard();
-            if (guard != null && evaluate(guard, state, bound, this).equals(false)) {
-                coverage.rejected(operation);
+            if (guard != null && evaluate(guard, state, bound, this, observers).equals(false)) {
                 return Optional.empty();
             }
-            coverage.accepted(operation);
-            operation.lets().forEach((name, let) -> bound.put(name, evaluate(let, state, bound, this)));
-            Optional<Object> result =
-                    Optional.ofNullable(operation.result()).map(formula -> evaluate(formula, state, bound, this));
-            return Optional.of(cached(effects, new Message(this, bound, result), Effect::new));
+            operation.lets().forEach((name, let) -> bound.put(name, evaluate(let, state, bound, this, observers)));
+            Optional<Object> result = Optional.ofNullable(operation.result())
+                    .map(formula -> evaluate(formula, state, bound, this, observers));
+            return Optional.of(new Message(this, bound, result));
         }
 
         @Override
         public String toString() {
-            return action() + (arguments.isEmpty() ? "" : "(" + CelValues.assignments(arguments) + ")");
+            return text;
         }
     }
 
@@ -242,18 +286,13 @@ final class ObjectInterpreter implements ReplicatedObject<ObjectState> {
 
         @Override
         public ObjectState apply(ObjectState state) {
-            return message.call().changes() ? cached(applications, new Application(state, this), this::assign) : state;
+            return message.call().changes() ? cached(applications, new Application(state, this), this::next) : state;
         }
 
-        private ObjectState assign(Application application) {
-            ObjectState state = application.state();
-            var next = new LinkedHashMap<>(state.variables());
-            message.call()
-                    .operation
-                    .effect()
-                    .forEach((name, formula) ->
-                            next.put(name, evaluate(formula, state, message.bound(), message.call())));
-            return cached(states, new ObjectState(next), Function.identity());
+        private ObjectState next(Application application) {
+            Function<Formula, Observer> observers =
+                    message.call().observers(message.bound().get(ObjectDefinition.PROCESS));
+            return cached(states, assign(application.state(), message, observers), Function.identity());
         }
     }
 }

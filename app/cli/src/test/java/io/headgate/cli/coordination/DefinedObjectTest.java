@@ -118,7 +118,7 @@ final class DefinedObjectTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             stock: 100 | stock: 1000000        | f.yaml:7:22 objects.shop.operations.reserve.guard: the comparison
-            expect:    | states: 5, expect:    | was always true, so the search may not have reached this limit
+            stock: 100 | stock: 1000000        | was always true, so the search may not have reached this limit
             stock: 100 | stock: 0              | f.yaml:5:7 objects.shop.operations.reserve: never ran
             expect:    | processes: 1, expect: | f.yaml:12:3 claims.c: these bounds allow no concurrent operations
             """)
@@ -127,6 +127,39 @@ final class DefinedObjectTest {
                 .startsWith("c: inconclusive")
                 .contains(expected);
         assertThat(exitCode).isEqualTo(1);
+    }
+
+    @Test
+    void anInconclusiveClaimFailsWithoutAnExpectationToo() throws IOException {
+        assertThat(run(STOCK.replace("100", "1000000").replace(", expect: free", ""), "check"))
+                .startsWith("c: inconclusive")
+                .contains("only the nearest 1000 ");
+        assertThat(exitCode).isEqualTo(1);
+    }
+
+    @Test
+    void aRemedySaysWhatMustBeOrderedWithWhat() throws IOException {
+        assertThat(run("""
+                objects:
+                  saga:
+                    state: { paid: false, sent: false, refunded: false }
+                    operations:
+                      pay: { effect: { paid: true } }
+                      ship: { guard: "paid && !refunded", effect: { sent: true } }
+                      refund: { guard: "paid && !sent", effect: { refunded: true } }
+                    invariants: { ok: "!(sent && refunded)" }
+                claims: { c: { piece: saga } }
+                """, "explain"))
+                .contains("must synchronize with every site", "through one leader: refund and ship.");
+    }
+
+    @Test
+    void progressOfASearchWithoutABudgetSaysHowToShortenIt() {
+        var progress = new ClaimProgress(
+                Claims.read(STOCK.replace("expect: free", "operations: 8")).getFirst());
+        progress.accept(6);
+
+        assertThat(progress.get()).endsWith("of 6 operations (to finish sooner, set operations below 6)");
     }
 
     @Test
@@ -158,6 +191,17 @@ final class DefinedObjectTest {
             stock >= n      | stock\u00a0>= n       | 7:21  | unexpected \\u00a0
             stock - n       | [n][0]                | 8:29  | Put an expression in double quotes
             stock >= n      | 9 / (stock - 98) >= 0 | 7:16  | by zero, for reserve(n = 1), in the state stock = 98
+            stock >= n      | !shut && stock >= n   | 7:23  | Put an expression in double quotes
+            stock >= n      | !(stock < n)          | 7:16  | YAML reads a leading ! as a tag.
+            stock >= n      | id != 'p #1'          | 7:22  | contains ": " or " #"
+            stock - n       | max(stock - n, 0)     | 8:39  | Put an expression in double quotes
+            stock: 100      | stock: "100"          | 7:22  | >= cannot be applied to string and int. A number in quotes
+            stock >= 0      | 0 <= stock <= 3       | 10:32 | write a <= b && b <= c
+            stock >= 0      | stock != '-1'         | 10:27 | compares int with string, which are never equal
+            stock >= n      | process == 'P'        | 7:24  | process is never 'P' (expected: one of p, q,
+            stock >= n      | process in ['p', 'Q'] | 7:24  | process is never 'Q'
+            stock >= n      | n > 0 && [n].add(1)   | 7:32  | write l.union([x])
+            guard: stock >= n | <<: { guard: true } | 7:9   | the merge key << is not supported
             stock: stock -  | stok: stock -         | 8:19  | not a state variable (expected: one of stock)
             stock - n       | dyn(true)             | 8:26  | the value is true (expected: int)
             stock - n       | [n]                   | 8:26  | a list (expected: a CEL expression
@@ -296,7 +340,7 @@ final class DefinedObjectTest {
 
     @Test
     void progressCountsStatesAndThenHistories() {
-        var progress = new ClaimProgress("c");
+        var progress = new ClaimProgress(Claims.read(STOCK).getFirst());
         var texts = new ArrayList<String>();
         ClaimFinding.of(Claims.read(STOCK).getFirst(), false, length -> {
             progress.accept(length);

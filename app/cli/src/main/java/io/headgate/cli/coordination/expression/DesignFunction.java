@@ -65,7 +65,7 @@ enum DesignFunction {
                 all -> call(meter, all));
     }
 
-    private Val call(EvaluationMeter meter, Val... arguments) {
+    Val call(EvaluationMeter meter, Val... arguments) {
         try {
             return CelValues.toCel(
                     apply(Arrays.stream(arguments).map(meter::read).toList()));

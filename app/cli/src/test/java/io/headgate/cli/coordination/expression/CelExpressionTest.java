@@ -85,7 +85,9 @@ final class CelExpressionTest {
             l.all(1, true)              ; argument
             Foo{a: 1}                   ; Foo
             99999999999999999999        ; invalid int
-            1 + 'a'                     ; no matching overload
+            1 + 'a'                     ; + cannot be applied to int and string
+            !'no'                       ; write true or false
+            l.drop('a')                 ; drop cannot be applied to list and string
             mm                          ; unknown variable mm (expected: one of m, l, many)
             l.total()                   ; unknown function total
             """)
