@@ -180,7 +180,7 @@ public record ScalingConfig(
         public static final DurationBounds EVALUATE = new DurationBounds(Duration.ofSeconds(1), Duration.ofHours(1));
         public static final DurationBounds COOL_DOWN = new DurationBounds(Duration.ZERO, Duration.ofDays(1));
         public static final DurationBounds DRAIN = new DurationBounds(Duration.ZERO, Duration.ofHours(1));
-        public static final DurationBounds READY = new DurationBounds(Duration.ofSeconds(1), Duration.ofHours(1));
+        public static final DurationBounds READY = new DurationBounds(Duration.ofSeconds(1), Duration.ofHours(12));
         public static final DurationBounds START_UP = new DurationBounds(Duration.ZERO, Duration.ofHours(6));
         public static final DurationBounds RESUME_AFTER = new DurationBounds(Duration.ofSeconds(1), Duration.ofDays(8));
 

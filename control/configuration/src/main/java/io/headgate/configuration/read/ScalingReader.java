@@ -304,7 +304,7 @@ final class ScalingReader {
             section.warn("start-up", "has no effect without policy: forecast");
         }
         Duration evaluate = policy == Policy.FORECAST ? Behavior.FORECAST_EVALUATE : otherwise.evaluate();
-        return new Behavior(
+        var behavior = new Behavior(
                 small,
                 longer(small, large),
                 shorter(small, median),
@@ -317,6 +317,13 @@ final class ScalingReader {
                 section.flag("spend-budget", otherwise.spendsBudget()),
                 section.duration("start-up", otherwise.startUp(), Behavior.START_UP),
                 section.read("resume-after", value -> value.duration(Behavior.RESUME_AFTER)));
+        if (policy == Policy.FORECAST && behavior.startUp().compareTo(behavior.ready()) >= 0) {
+            section.warn(
+                    "start-up",
+                    "is not less than ready, " + DurationBounds.format(behavior.ready())
+                            + ", after which a scale-up is rolled back. Raise ready.");
+        }
+        return behavior;
     }
 
     private static @Nullable UtilisationBand watermarks(YamlSection section) {

@@ -45,6 +45,7 @@ scaling:
     max-replicas: 5
     replica: { memory: 1GiB }
     policy: forecast
+    behavior: { start-up: 6m }
     actuator: { kubernetes: { deployment: a } }
 #> 17:13 scaling.policy.policy: forcast, did you mean forecast? (expected: one of two-windows, forecast)
 #> 18:31 scaling.policy.behavior.watermarks.low: must be less than high
@@ -66,3 +67,4 @@ scaling:
 #> 42:71 scaling.resource.actuator.kubernetes.resource.api-version: ../v1 (expected: an API group and version, such as argoproj.io/v1alpha1)
 #> 42:84 scaling.resource.actuator.kubernetes.resource.kind: rollouts (expected: a kind, such as Rollout)
 #> 47:5 scaling.memory.policy: forecast requires replica.requests or replica.cpu. Memory is not forecast.
+#> 48:17 scaling.memory.behavior.start-up: warning: is not less than ready, 5m, after which a scale-up is rolled back. Raise ready.

@@ -145,7 +145,7 @@ public final class Backtest {
                 ? PolicyKind.TWO_WINDOWS
                 : PolicyKind.FORECAST;
         int setting = Objects.requireNonNull(bestSettings.get(policy));
-        return ConfigurationBlock.of(SettingsGrid.of(policy, options).get(setting));
+        return ConfigurationBlock.of(SettingsGrid.of(policy, options).get(setting), options.startUp());
     }
 
     /** A service while its trace is read. */

@@ -3,8 +3,10 @@ package io.headgate.autoscale.backtest;
 import io.headgate.autoscale.backtest.BacktestReport.Outcome;
 import io.headgate.autoscale.backtest.BacktestReport.Service;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +17,10 @@ import org.jspecify.annotations.Nullable;
  * compared only between policies that stay within the loss budget, because dropping load is always cheaper.
  */
 public final class BacktestConclusion {
+    // A compromise has at most these multiples of the loss and the cost of the setting that loses least.
+    private static final double COMPROMISE_LOSS = 2;
+    private static final double COMPROMISE_COST = 0.75;
+
     private final BacktestReport report;
     private final @Nullable CapacityPrice price;
     private final List<Service> scored;
@@ -133,7 +139,9 @@ public final class BacktestConclusion {
     /** Returns what to do if Headgate's policies miss the budget, and otherwise the amounts, if there is a price. */
     private List<String> adviceOrAmounts() {
         if (!headgate.withinBudget()) {
-            return List.of("To compare costs, allow more unserved load (--lost) or a faster start (--start-up).");
+            String advice = "To compare costs, allow more unserved load (--lost) or a faster start (--start-up).";
+            return Stream.concat(cheaperCompromise().stream(), Stream.of(advice))
+                    .toList();
         }
         CapacityPrice known = price;
         if (known == null) {
@@ -151,6 +159,18 @@ public final class BacktestConclusion {
                         amounts,
                         "Large services dominate these amounts, whereas all services count equally in the"
                                 + " percentages, so the two can disagree.");
+    }
+
+    /** Names a far cheaper setting that loses little more, because losing least can cost any amount after a burst. */
+    private Optional<String> cheaperCompromise() {
+        return report.all().stream()
+                .filter(PolicyLabel::isHeadgates)
+                .filter(outcome -> outcome.lostPercent() <= COMPROMISE_LOSS * headgate.lostPercent())
+                .min(Comparator.comparingDouble(Outcome::cost))
+                .filter(outcome -> outcome.cost() < COMPROMISE_COST * headgate.cost())
+                .map(outcome -> "That setting is expensive: " + phrase(outcome) + " with " + outcome.setting()
+                        + " costs " + Math.round(100 * (1 - outcome.cost() / headgate.cost())) + "% less, and leaves "
+                        + lost(outcome) + " unserved.");
     }
 
     /** Compares the cost of Headgate's policy with a baseline: "12% less", "3% more" or "the same". */

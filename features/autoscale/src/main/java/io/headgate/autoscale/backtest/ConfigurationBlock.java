@@ -3,16 +3,18 @@ package io.headgate.autoscale.backtest;
 import io.headgate.autoscale.recommend.RecommenderSettings;
 import io.headgate.autoscale.recommend.RecommenderSettings.Forecast;
 import io.headgate.autoscale.recommend.RecommenderSettings.Windows;
+import io.headgate.configuration.model.ScalingConfig.Behavior;
 import io.headgate.configuration.model.ScalingConfig.Policy;
 import io.headgate.configuration.yaml.DurationBounds;
 import java.math.BigDecimal;
+import java.time.Duration;
 
 /** Writes the YAML with which live scaling runs a setting of a backtest. Stateless. */
 final class ConfigurationBlock {
     private ConfigurationBlock() {}
 
     /** Returns the keys of a {@code scaling} entry that a backtest varies or has options for. */
-    static String of(RecommenderSettings settings) {
+    static String of(RecommenderSettings settings, Duration startUp) {
         Forecast forecast = settings.forecast();
         var yaml = new StringBuilder("scaling:\n  NAME: # your entry, with its pool, replica and max-replicas\n")
                 .append("    policy: ")
@@ -28,6 +30,10 @@ final class ConfigurationBlock {
                 append(yaml, "spend-budget", "true");
             }
             append(yaml, "start-up", DurationBounds.format(forecast.startUp()));
+        }
+        // Replicas that need nearly all of the default would often be rolled back.
+        if (startUp.multipliedBy(3).dividedBy(2).compareTo(Behavior.DEFAULT.ready()) > 0) {
+            append(yaml, "ready", DurationBounds.format(startUp.multipliedBy(2)));
         }
         Windows windows = settings.windows();
         if (!windows.equals(RecommenderSettings.DEFAULT.windows())) {

@@ -34,6 +34,9 @@ record LoadOutlook(
     /** Keeps yesterday's peak in view if today's comes later. */
     private static final int LATE_PEAK = 2 * HOUR;
 
+    /** An outlook is used until this long after its slot, because late samples are awaited before the next one. */
+    private static final int LAG_MINUTES = 10;
+
     /** Computes the outlook for {@code slot} from the slots before it. */
     static LoadOutlook of(LoadHistory history, long slot, int startUpMinutes) {
         // Half an hour on both sides allows for jobs that start early or late.
@@ -42,6 +45,7 @@ record LoadOutlook(
         double[] coming = sortedDailyPeaks(history, slot, servingSlot + 6 * HOUR);
         // The second highest day, so that a single incident is not expected again.
         double usualPeak = sameTime[Math.max(sameTime.length / 2, sameTime.length - 2)];
+        long uncoveredSlot = slot + 1 + Math.ceilDiv(LAG_MINUTES + startUpMinutes, SLOT_MINUTES);
         double weekPeak = history.peak(slot - WEEK - LATE_PEAK, slot);
         return new LoadOutlook(
                 history.peak(slot - HALF_HOUR, slot),
@@ -50,7 +54,7 @@ record LoadOutlook(
                 history.peak(slot - DAY - LATE_PEAK, slot),
                 weekPeak,
                 // The limit keeps a small rise after idle hours from being multiplied without bound.
-                Math.min(scaledPattern(history, slot, servingSlot + 1), weekPeak),
+                Math.min(scaledPattern(history, slot, uncoveredSlot), weekPeak),
                 coming[coming.length / 2],
                 history.peak(slot - 2 * HOUR, slot),
                 trend(history, slot - 2 * HOUR, slot, servingSlot - 1 + 6 * HOUR),

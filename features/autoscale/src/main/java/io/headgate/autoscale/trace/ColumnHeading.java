@@ -10,6 +10,7 @@ enum ColumnHeading {
     START("(.*[ _])?(start|from|begin)([ _]?(time|date))?"),
     END("(.*[ _])?(end|stop|to|until)([ _]?(time|date))?"),
     INTERVAL("_span(days)?|interval|period"),
+    DAY("day"),
     HOUR("hour|hr|stunde"),
     ROW_NUMBER("#|index|idx|row|no\\.?|nr\\.?|unnamed: ?[0-9]+"),
     ID("(.*[ _.-])?id|.*(?-i:[a-z]I[dD])"),

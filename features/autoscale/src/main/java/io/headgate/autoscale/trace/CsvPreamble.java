@@ -66,7 +66,8 @@ record CsvPreamble(long firstLine, List<String> headings, List<String> units) {
             throw noTime.error(
                     above.size() <= 1 && (above.isEmpty() || !timeHeadings.isEmpty())
                             ? "the file has no rows of data"
-                            : "no time column found (expected: times such as " + TraceTimeParser.EXPECTED + ")");
+                            : "no time column found (expected: times such as " + TraceTimeParser.EXPECTED
+                                    + "). Choose one with --time-column.");
         }
         return of(firstLine, columns, above);
     }
@@ -85,7 +86,9 @@ record CsvPreamble(long firstLine, List<String> headings, List<String> units) {
     }
 
     private static boolean isTimeHeading(String cell, TraceHints hints) {
-        return ColumnHeading.TIME.matches(cell) || hints.timeColumns().stream().anyMatch(cell::equalsIgnoreCase);
+        return ColumnHeading.TIME.matches(cell)
+                || ColumnHeading.DAY.matches(cell)
+                || hints.timeColumns().stream().anyMatch(cell::equalsIgnoreCase);
     }
 
     private static boolean hasNumber(CsvReader row, int except) {

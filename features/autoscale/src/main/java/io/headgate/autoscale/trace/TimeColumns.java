@@ -82,7 +82,9 @@ record TimeColumns(ColumnProfile time, @Nullable ColumnProfile timeOfDay) {
         if (column.hasDates() && !column.hasDatesWithTime() && !hasTimeOfDay) {
             return column.is(ColumnHeading.END) ? Rank.NUMBER_WITH_LIKELY_HEADING : Rank.DAY;
         }
-        if (column.hasCompactDays() && column.is(ColumnHeading.TIME) && !hasTimeOfDay) {
+        if (column.hasCompactDays()
+                && (column.is(ColumnHeading.TIME) || column.is(ColumnHeading.DAY))
+                && !hasTimeOfDay) {
             return Rank.DAY;
         }
         boolean hasTimes = column.hasDates() || column.hasEpochs();

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
+import java.util.regex.Pattern;
 
 /**
  * Decides for a whole column whether its numbers are Unix times or compact dates: {@code 2026011514} is 14:00 on 15
@@ -33,6 +34,13 @@ final class TimeFormatDetector {
     /** Unix times with a realistic step reach an invalid hour, day or month within this many. */
     private static final int LONGEST_COINCIDENCE = 31;
 
+    /** As {@code yyMMddHHmm}, from 2021 on. As Unix time it would be after 2036. */
+    private static final Pattern SHORT_YEAR =
+            Pattern.compile("2[1-9](0[1-9]|1[0-2])(0[1-9]|[12][0-9]|3[01])([01][0-9]|2[0-3])[0-5][0-9]");
+
+    /** Unix times leave that pattern within this many, even a second apart. */
+    private static final int LONGEST_SHORT_YEAR_COINCIDENCE = 60;
+
     /** The different numbers, in ascending order. */
     private final TreeMap<Long, Readings> numbers = new TreeMap<>();
 
@@ -41,7 +49,11 @@ final class TimeFormatDetector {
         /** Returns whether it has the length and the century of a compact date, valid or not. */
         boolean resemblesDate() {
             String digits = Long.toString(number);
-            return digits.matches("(19[7-9]|20[0-9])[0-9]{5}([0-9]{2}|[0-9]{4}|[0-9]{6}|[0-9]{9})?");
+            return digits.matches("(19[7-9]|20[0-9])[0-9]{5}([0-9]{2}|[0-9]{4}|[0-9]{6}|[0-9]{9})?") || hasShortYear();
+        }
+
+        boolean hasShortYear() {
+            return SHORT_YEAR.matcher(Long.toString(number)).matches();
         }
     }
 
@@ -59,6 +71,10 @@ final class TimeFormatDetector {
     /** @param first the place of the first number, for the error */
     TimeFormat decide(TracePlace first) throws TraceException {
         List<Readings> all = List.copyOf(numbers.values());
+        if (all.size() > LONGEST_SHORT_YEAR_COINCIDENCE && all.stream().allMatch(Readings::hasShortYear)) {
+            throw first.error(all.getFirst().number() + " looks like a date with a two-digit year. Write the year with"
+                    + " four digits, or use --time-format unix.");
+        }
         long dates = all.stream().filter(each -> each.compactMillis() != NONE).count();
         if (2 * dates <= all.size()) {
             return TimeFormat.UNIX;

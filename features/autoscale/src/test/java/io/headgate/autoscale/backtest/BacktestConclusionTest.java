@@ -91,6 +91,17 @@ final class BacktestConclusionTest {
     }
 
     @Test
+    void aFarCheaperSettingThatLosesLittleMoreIsNamed() {
+        var cheap = new Outcome("forecast", "budget 0.1%", 0.05, 0.3, 0, 0, 0, 0, 1, /* withinBudget= */ false);
+        var reckless = new Outcome("forecast", "budget 2%", 0.01, 0.5, 0, 0, 0, 0, 1, /* withinBudget= */ false);
+
+        assertThat(conclusion(loses(TWO_WINDOWS, 0.2), cheap, reckless, loses(HPA, 2), loses(STATIC, 1))
+                        .remarks())
+                .startsWith("That setting is expensive: Headgate's forecast policy with budget 0.1% costs 90% less, and"
+                        + " leaves 0.3% unserved.");
+    }
+
+    @Test
     void noPolicyMayKeepTheBudget() {
         assertThat(conclusion(loses(FORECAST, 0.4), loses(HPA, 2), loses(STATIC, 0.2))
                         .sentences())

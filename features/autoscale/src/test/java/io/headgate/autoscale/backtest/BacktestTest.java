@@ -212,11 +212,42 @@ final class BacktestTest {
         assertThat(configured).isIn(settings(OTHER_WINDOWS, PolicyKind.FORECAST, PolicyKind.TWO_WINDOWS));
     }
 
+    private static BacktestOptions startingIn(int minutes) {
+        return new BacktestOptions(
+                RecommenderSettings.DEFAULT,
+                Duration.ofMinutes(minutes),
+                Duration.ofDays(3),
+                /* step= */ 1.0,
+                /* mostLost= */ 0.001,
+                /* spendsBudget= */ true);
+    }
+
+    @Test
+    void capacityForAJobOnTheHourServesInTimeWhateverTheStartUpTime() throws IOException {
+        for (int minutes : new int[] {5, 6, 10, 15, 25, 30, 45}) {
+            BacktestReport report = replay(startingIn(minutes), 5, minute -> minute % DAY / 30 == 4 ? 30 : 3);
+
+            assertThat(report.all())
+                    .filteredOn(outcome -> outcome.setting().equals("budget 0.1%"))
+                    .singleElement()
+                    .satisfies(outcome -> assertThat(outcome.lostPercent())
+                            .as("%d minutes", minutes)
+                            .isZero());
+        }
+    }
+
+    @Test
+    void theBlockGivesSlowReplicasTimeToBecomeReady() throws IOException {
+        assertThat(replay(startingIn(3), 4, _ -> 5).configuration()).doesNotContain("ready");
+        assertThat(replay(startingIn(45), 4, _ -> 5).configuration()).contains("ready: 90m\n");
+    }
+
     @Test
     void theBlockOfEverySettingConfiguresExactlyThatSetting() {
         for (BacktestOptions options : List.of(BacktestOptions.DEFAULT, OTHER_WINDOWS)) {
             assertThat(settings(options, PolicyKind.FORECAST, PolicyKind.TWO_WINDOWS))
-                    .allSatisfy(settings -> assertThat(ConfiguredSettings.of(ConfigurationBlock.of(settings)))
+                    .allSatisfy(settings -> assertThat(
+                                    ConfiguredSettings.of(ConfigurationBlock.of(settings, options.startUp())))
                             .isEqualTo(settings));
         }
     }

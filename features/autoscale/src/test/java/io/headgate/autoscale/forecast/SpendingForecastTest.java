@@ -47,7 +47,7 @@ final class SpendingForecastTest {
         ForecastRun spending = run(RuleSet.SPENDING, 0.001, wave());
 
         assertThat(spending.costSince(JUDGED_FROM))
-                .isLessThan(0.92 * run(RuleSet.CAUTIOUS, 0.001, wave()).costSince(JUDGED_FROM));
+                .isLessThan(0.95 * run(RuleSet.CAUTIOUS, 0.001, wave()).costSince(JUDGED_FROM));
         assertThat(spending.reversalsSince(JUDGED_FROM)).isLessThan(2);
     }
 

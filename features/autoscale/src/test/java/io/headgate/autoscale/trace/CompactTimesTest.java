@@ -70,6 +70,24 @@ final class CompactTimesTest {
         assertThat(trace.start).as(result).isEqualTo(start.truncatedTo(MINUTES));
     }
 
+    @Test
+    void twoDigitYearsAreRejectedInsteadOfBeingReadAsUnixTime() throws IOException {
+        Instant start = Instant.parse("2026-01-15T14:30:00Z");
+        List<String> times = IntStream.range(0, 100)
+                .mapToObj(i -> format("yyMMddHHmm", start.plusSeconds(300L * i)))
+                .toList();
+
+        assertThat(trace.rejection(csv(times))).contains("2601151430 looks like a date with a two-digit year");
+        assertThat(trace.rejection(json(times))).contains("two-digit year");
+    }
+
+    @Test
+    void daysAreFoundUnderTheHeadingDay() throws IOException {
+        assertThat(trace.rejection(table("day;v", 9, i -> (20260115 + i) + ";1")))
+                .startsWith("accepted");
+        assertThat(trace.start).isEqualTo(Instant.parse("2026-01-15T00:00:00Z"));
+    }
+
     @HegelTest(testCases = 150)
     void compactDatesAreNeverReadAsUnixTime(TestCase tc) throws IOException {
         String pattern = tc.draw(
