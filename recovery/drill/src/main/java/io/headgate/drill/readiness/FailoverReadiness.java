@@ -177,14 +177,7 @@ public final class FailoverReadiness {
         found.addAll(ProxyReadiness.of(plan, from, to, doors.configuration(), nodes, doors.revision()));
         if (nodes != null) {
             var steps = new TargetPreparation(Runbook.of(plan, kind(plan, from), from));
-            // A health check may fail for as long as the endpoint's database is a standby.
-            Predicate<String> mayRecover = name -> steps.mayStartEndpoints()
-                    || (steps.promotesFirst()
-                            && doors.configuration()
-                                    .pool(name)
-                                    .filter(pool -> SiteCheck.isListening(to, pool))
-                                    .isPresent());
-            found.addAll(ServingReadiness.of(doors.pools(plan)::contains, mayRecover, to, nodes));
+            found.addAll(serving(plan, steps, to, doors, nodes));
         }
         found.addAll(new WriterReadiness(plan, to, doors, new WriterRepository(store).all())
                 .check(nodes == null ? List.of() : nodes, name -> primaries(plan, name, store)));
@@ -203,6 +196,23 @@ public final class FailoverReadiness {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /**
+     * Finds why a site cannot serve now. It may connect to the endpoints of dead pools.
+     *
+     * @param steps those that may still repair a pool, which makes its finding a warning
+     */
+    public static List<ReadinessFinding> serving(
+            DrillPlan plan, TargetPreparation steps, String site, ProxyConfigSnapshot config, List<NodeReport> nodes) {
+        // A health check may fail for as long as the endpoint's database is a standby.
+        Predicate<String> mayRecover = name -> steps.mayStartEndpoints()
+                || (steps.promotesFirst()
+                        && config.configuration()
+                                .pool(name)
+                                .filter(pool -> SiteCheck.isListening(site, pool))
+                                .isPresent());
+        return ServingReadiness.of(config.pools(plan)::contains, mayRecover, site, nodes);
     }
 
     private static List<String> primaries(DrillPlan plan, String name, Store store) {

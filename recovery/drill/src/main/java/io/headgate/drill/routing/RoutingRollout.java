@@ -76,10 +76,14 @@ public record RoutingRollout(Store store) {
         return behind;
     }
 
-    /** Returns, by pool, a description of those needed pools that have no healthy endpoint at a site. */
-    public SortedMap<String, String> deadPools(String site, Set<String> needed) {
+    /** Returns, by site or pool, why a site cannot serve: it lacks a node, or a needed pool's healthy endpoint. */
+    public SortedMap<String, String> notServing(String site, Set<String> needed) {
         SortedMap<String, String> dead = new TreeMap<>();
-        NodeTraffic.deadPools(site, NodeReport.all(store)).stream()
+        List<NodeReport> nodes = NodeReport.all(store);
+        if (nodes.stream().noneMatch(node -> site.equals(node.site()) && node.servingState() == ServingState.SERVING)) {
+            dead.put("site " + site, "has no serving node");
+        }
+        NodeTraffic.deadPools(site, nodes).stream()
                 .filter(needed::contains)
                 .forEach(pool -> dead.put("pool " + pool, "has no healthy endpoint at " + site));
         return dead;

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * @param isForced whether missing capacity is only a warning
  * @param progress receives a line whenever the step waits for something else
  */
-record CapacitySteps(Store store, boolean isForced, Consumer<String> progress) {
+record CapacitySteps(Store store, TargetRecheck recheck, boolean isForced, Consumer<String> progress) {
     private static final Duration POLL = Duration.ofMillis(250);
 
     /** The fact that later steps may have moved clients. */
@@ -47,7 +47,8 @@ record CapacitySteps(Store store, boolean isForced, Consumer<String> progress) {
         List<String> deadPools = poolsThatLaterStepsRepair(run);
         String shown = "";
         while (true) {
-            List<TargetCapacity> targets = capacity.progress(request, NodeReport.all(store)).stream()
+            List<NodeReport> nodes = NodeReport.all(store);
+            List<TargetCapacity> targets = capacity.progress(request, nodes).stream()
                     .map(target -> deadPools.contains(target.pool()) ? deferred(target, run.to()) : target)
                     .toList();
             String blocked = describe(targets, State.BLOCKED);
@@ -60,7 +61,8 @@ record CapacitySteps(Store store, boolean isForced, Consumer<String> progress) {
                 return failed("after " + DurationBounds.format(timeout) + ", " + pending);
             }
             if (pending.isEmpty() || isLate) {
-                return done(targets);
+                String problem = recheck.problem(task, nodes);
+                return problem == null ? done(targets) : new StepOutcome.Failed(problem);
             }
             String waiting = targets.stream()
                     .filter(target -> target.state() == State.PENDING)

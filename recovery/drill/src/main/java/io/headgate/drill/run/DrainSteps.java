@@ -49,21 +49,29 @@ record DrainSteps(DrillPlan plan, Store store, Path folder) {
     }
 
     /**
-     * Waits until the services have healthy endpoints at the target, which earlier steps may have started. A disaster
+     * Waits until the target has a serving node and healthy endpoints, which earlier steps may have started. A disaster
      * has no better site, and does not wait.
      *
-     * @return null, or the pools that have none at the step's timeout
+     * @return null, or what the target lacks at the step's timeout
      */
     @Nullable
     String awaitTarget(StepTask order) throws InterruptedException {
         DrillRun run = order.run();
-        if (run.kind() == RunKind.DISASTER || isAdded(order)) {
+        if (run.kind() == RunKind.DISASTER || (isAdded(order) && !isDrainedByDrill(run.to()))) {
             return null;
         }
         Set<String> needed = ProxyConfigSnapshot.read(plan, store, folder).pools(plan);
-        return RoutingRollout.await(order.step().timeout(), () -> new RoutingRollout(store).deadPools(run.to(), needed))
-                .map(pools -> "no clients were moved: " + pools)
+        return RoutingRollout.await(
+                        order.step().timeout(), () -> new RoutingRollout(store).notServing(run.to(), needed))
+                .map(problems -> "no clients were moved: " + problems)
                 .orElse(null);
+    }
+
+    private boolean isDrainedByDrill(String site) {
+        var shared = new ConfigRepository(store);
+        ConfigRevision newest = shared.newest();
+        return newest.ids().contains(new ConfigObjectId("sites", site))
+                && shared.drains(newest, site).has(DrainOwner.DRILL);
     }
 
     /** Like {@link #move}, and then waits until every reporting name server applies the drain, except in a disaster. */

@@ -58,6 +58,7 @@ public final class PlanExecutor implements StepExecutor, AutoCloseable {
     private final DrainSteps drains;
     private final WriterSteps writers;
     private final CapacitySteps capacity;
+    private final TargetRecheck target;
     private final OperatorPrompt prompt;
     private final boolean isForced;
     private final Map<String, DataStore> stores = new TreeMap<>();
@@ -82,7 +83,8 @@ public final class PlanExecutor implements StepExecutor, AutoCloseable {
         this.prompt = prompt;
         drains = new DrainSteps(plan, store, folder);
         writers = new WriterSteps(store);
-        capacity = new CapacitySteps(store, isForced, progress);
+        target = new TargetRecheck(store, folder, isForced);
+        capacity = new CapacitySteps(store, target, isForced, progress);
         plan.stores().forEach((name, spec) -> stores.put(name, DataStores.open(name, spec, store)));
     }
 
@@ -141,6 +143,10 @@ public final class PlanExecutor implements StepExecutor, AutoCloseable {
 
     private StepOutcome act(StepTask order) throws IOException, InterruptedException {
         DrillRun run = order.run();
+        String problem = target.before(order);
+        if (problem != null) {
+            return new StepOutcome.Failed(problem);
+        }
         return switch (order.step().action()) {
             case StepAction.Drain(var over) -> move(order, 100, over);
             case StepAction.Shift(var percent, var _) -> move(order, percent, Duration.ZERO);

@@ -70,6 +70,7 @@ class ScaledTargetTest {
     private final List<Boolean> drainedAtGrowth = new CopyOnWriteArrayList<>();
     private volatile List<ScalingPlan> plans = List.of();
     private volatile ActuationStatus growth = ActuationStatus.DONE;
+    private volatile Runnable afterPoll = () -> {};
 
     @AfterEach
     void stop() {
@@ -117,6 +118,7 @@ class ScaledTargetTest {
                     progress.add(line);
                     if (line.contains("waiting: ")) {
                         poll();
+                        afterPoll.run();
                     }
                 }));
     }
@@ -169,6 +171,17 @@ class ScaledTargetTest {
                 .contains("no clients were moved: pool shop has 1 replica at west and needs 4", "no machines");
         assertThat(report.parts()).allMatch(part -> "scale".equals(part.action()));
         assertThat(request()).isEmpty();
+    }
+
+    @Test
+    void theStepFailsIfTheTargetLosesItsLastNode() throws Exception {
+        start(9);
+        afterPoll = () -> nodes.getLast().close();
+
+        DrillReport report = run(RunKind.FAILOVER, MOVES, /* isForced= */ false);
+
+        assertThat(report.run().why()).startsWith("scale target site: west cannot take over: sites.west: no Headgate");
+        assertThat(isEastDrained()).isFalse();
     }
 
     @Test

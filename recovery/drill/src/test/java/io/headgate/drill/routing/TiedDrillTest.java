@@ -159,6 +159,7 @@ class TiedDrillTest {
     void aPlannedShiftFailsIfANameServerDoesNotApplyIt() throws Exception {
         fleet.apply(UNTIED);
         fleet.report("east", null);
+        fleet.report("west", null);
         PlanResult.Valid plan = plan("steps: { move: { shift: 5%, timeout: 1s } }");
 
         assertThat(firstStep(RunKind.FAILOVER, plan.plan()))

@@ -96,6 +96,51 @@ class UnreadyTargetTest {
         assertThat(isEastDrained()).isFalse();
     }
 
+    private void loseWest() {
+        fleet.lose(fleet.report("west", /* traffic= */ null));
+    }
+
+    @Test
+    void noClientsMoveIfTheLastNodeIsLostDuringAConfirmation() throws Exception {
+        fleet.apply(UNTIED);
+        reportWest();
+
+        DrillReport report = run(RunKind.FAILOVER, plan(STARTS_ENDPOINTS), this::loseWest);
+
+        assertThat(report.run().why()).contains("no clients were moved: site west has no serving node");
+        assertThat(isEastDrained()).isFalse();
+    }
+
+    @Test
+    void noCommandRunsIfTheLastNodeIsLostDuringAConfirmation() throws Exception {
+        fleet.apply(UNTIED);
+        reportWest();
+        PlanResult.Valid plan = plan("steps: { ask: { confirm: Go }, stop: { command: ['true'], undo: nothing } }");
+
+        assertThat(run(RunKind.FAILOVER, plan, this::loseWest).run().why())
+                .startsWith("stop: west cannot take over: sites.west: no Headgate node is running");
+    }
+
+    @Test
+    void nothingIsFencedIfTheEndpointsStopDuringAConfirmation() throws Exception {
+        fleet.apply(UNTIED);
+        reportWest();
+        PlanResult.Valid plan = plan("""
+                stores:
+                  orders:
+                    commands:
+                      sites: [east, west]
+                      standing: [sh, -c, 'test $HEADGATE_SITE = east && echo role=primary || echo role=standby']
+                      fence: ["false"]
+                      unfence: ["true"]
+                      promote: ["false"]
+                steps: { ask: { confirm: Go }, fence: { fence: orders }, promote: { promote: orders } }
+                """);
+
+        assertThat(run(RunKind.FAILOVER, plan, () -> reportWest("shop")).run().why())
+                .startsWith("fence: west cannot take over: pools.shop: the pool has no healthy endpoint");
+    }
+
     @Test
     void aStepAfterTheShiftCannotStartTheEndpointsInTime() {
         fleet.apply(UNTIED);
