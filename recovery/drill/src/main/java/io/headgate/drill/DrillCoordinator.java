@@ -145,7 +145,7 @@ public final class DrillCoordinator {
         }
         List<ReadinessFinding> found = switch (kind) {
             case REHEARSAL, REJOIN -> List.of();
-            case DISASTER -> FailoverReadiness.writerConflicts(its, around.store());
+            case DISASTER -> disasterFindings(its, from);
             case FAILOVER, FAILBACK, PRACTICE ->
                 FailoverReadiness.of(its, kind, from, to, around.store(), folder(file));
         };
@@ -185,6 +185,16 @@ public final class DrillCoordinator {
         }
         RunRecord begun = drills.run(id).orElseThrow();
         return kind == RunKind.REHEARSAL ? rehearse(begun, its, file) : carryOut(begun, its, file, found);
+    }
+
+    /** Prints the warnings about capacity at once, because an operator may have to act before the run ends. */
+    private List<ReadinessFinding> disasterFindings(DrillPlan plan, String from) {
+        List<ReadinessFinding> found = new ArrayList<>(FailoverReadiness.writerConflicts(plan, around.store()));
+        for (ReadinessFinding warning : FailoverReadiness.scalingWarnings(plan, from, around.store())) {
+            around.told().accept("warning: " + warning.message() + " (" + warning.expected() + ")");
+            found.add(warning);
+        }
+        return found;
     }
 
     /** Rejects a disaster that gives up the only surviving site. */

@@ -108,6 +108,24 @@ public final class FailoverReadiness {
                 .toList();
     }
 
+    /** Finds the limits of the target's autoscaled pools, as warnings: a disaster has no better site. Never fails. */
+    public static List<ReadinessFinding> scalingWarnings(DrillPlan plan, String from, Store store) {
+        Attempt<List<ReadinessFinding>> found = Attempt.at(() -> ScalingReadiness.warnings(
+                SiteCapacity.of(plan, store),
+                SiteCapacity.request("readiness", plan, RunKind.DISASTER, from, Instant.now()),
+                store));
+        return switch (found) {
+            case Attempt.Made<List<ReadinessFinding>>(var warnings) -> warnings;
+            case Attempt.Failed<List<ReadinessFinding>>(var why) ->
+                List.of(ProxyReadiness.finding(
+                        "scaling-limited",
+                        Severity.WARNING,
+                        "scaling",
+                        "the target's capacity could not be checked: " + why,
+                        "see headgate why scaling"));
+        };
+    }
+
     /** Finds why the promotions of a disaster run would fail. The lost site is not contacted. */
     public static List<ReadinessFinding> ofPromotions(DrillPlan plan, String from, String to, Store store) {
         List<RunbookStep> steps = Runbook.of(plan, RunKind.DISASTER, from);

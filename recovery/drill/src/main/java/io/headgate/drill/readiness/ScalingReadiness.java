@@ -23,6 +23,15 @@ final class ScalingReadiness {
                 .toList();
     }
 
+    /** Returns the findings other than notes, all as warnings. */
+    static List<ReadinessFinding> warnings(FailoverCapacity capacity, CapacityRequest request, Store store) {
+        return of(capacity, request, store).stream()
+                .filter(each -> each.severity() != Severity.NOTE)
+                .map(each -> new ReadinessFinding(
+                        each.id(), Severity.WARNING, each.subject(), each.message(), each.expected(), each.evidence()))
+                .toList();
+    }
+
     private static Stream<ReadinessFinding> findings(TargetCapacity target) {
         String subject = "scaling." + target.target();
         String message = "pool " + target.pool() + " " + target.detail();

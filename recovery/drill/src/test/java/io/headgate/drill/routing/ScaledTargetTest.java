@@ -9,6 +9,7 @@ import io.headgate.autoscale.control.ActuationStatus;
 import io.headgate.autoscale.control.Actuator;
 import io.headgate.autoscale.control.CapacityRequest;
 import io.headgate.autoscale.control.FailoverCapacity;
+import io.headgate.autoscale.control.ManualOverride;
 import io.headgate.autoscale.control.PoolLoad;
 import io.headgate.autoscale.control.ReplicaEndpoint;
 import io.headgate.autoscale.control.ScalingController;
@@ -243,6 +244,27 @@ class ScaledTargetTest {
         assertThat(westSize()).isEqualTo(1);
         poll();
         assertThat(westSize()).isEqualTo(4);
+    }
+
+    @Test
+    void aDisasterWarnsAboutALowerOverride() throws Exception {
+        start(9);
+        ScalingController.want(fleet.store, "west", new ManualOverride(1, TUESDAY.toEpochMilli(), "ann"));
+
+        DrillReport report = run(RunKind.DISASTER, MOVES, /* isForced= */ false);
+
+        assertThat(report.run().ending()).isEqualTo("done");
+        assertThat(progress).anyMatch(line -> line.startsWith("warning: ") && line.contains("scale release west"));
+        assertThat(report.findings()).anyMatch(each -> each.finding().id().equals("scaling-limited"));
+    }
+
+    @Test
+    void aMaximumBelowTheLoadIsOnlyAWarningInADisaster() throws Exception {
+        start(2);
+
+        assertThat(run(RunKind.DISASTER, MOVES, /* isForced= */ false).findings())
+                .extracting(each -> each.finding().severity())
+                .containsExactly(Severity.WARNING);
     }
 
     @Test
