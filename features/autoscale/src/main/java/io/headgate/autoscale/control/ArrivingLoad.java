@@ -80,6 +80,7 @@ final class ArrivingLoad {
                         .sizes()
                         .atLeast(Math.clamp(
                                 needed, plan.leastAwake(), plan.config().most()));
-        return new CapacityFloor(request.id(), size, needed, load, request.untilMillis(), /* heldSize= */ null);
+        return new CapacityFloor(
+                request.id(), size, needed, load, request.untilMillis(), /* heldSize= */ null, /* superseded= */ null);
     }
 }

@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param needed the size without the upper bound
  * @param load the expected load, in fully used units of size; 0 if it is unknown
  * @param untilMillis when the request expires
- * @param heldSize the size to return to if the request ends while the site is still held; null if it is not held
+ * @param heldSize the size to return to if the request ends while the site is still held; null if it was not held.
+ *     It outlasts the hold until the run has succeeded, because a rollback drains the site again.
+ * @param superseded the floor of an earlier request, which applies again if this one ends first; null for none
  */
 public record CapacityFloor(
         String request,
@@ -22,7 +24,8 @@ public record CapacityFloor(
         int needed,
         double load,
         long untilMillis,
-        @Nullable Integer heldSize) {
+        @Nullable Integer heldSize,
+        @Nullable CapacityFloor superseded) {
     /**
      * Returns the floor of a target from now on; null for none.
      *
@@ -37,7 +40,7 @@ public record CapacityFloor(
             long nowMillis) {
         CapacityFloor last = decision.floor();
         boolean isHeld = target.plan().held() != null;
-        Integer heldSize = isHeld && last != null ? last.heldSize : null;
+        Integer heldSize = last == null ? null : last.heldSize;
         CapacityRequest request = requests.stream()
                 .filter(each -> each.version() <= CapacityRequest.VERSION && !each.isOver(nowMillis))
                 .filter(each -> ArrivingLoad.share(each, target.plan(), pool) > 0)
@@ -46,23 +49,51 @@ public record CapacityFloor(
         if (request == null) {
             // A hold would keep the added replicas for as long as the site is drained.
             return last != null
+                            && isHeld
                             && heldSize != null
-                            && decision.size() > heldSize
+                            && (Math.max(decision.size(), decision.inUse()) > heldSize || decision.isUnderWay())
                             && !target.plan().isWriter()
-                    ? new CapacityFloor(last.request, 0, 0, 0, last.untilMillis, heldSize)
+                    ? new CapacityFloor(last.request, 0, 0, 0, last.untilMillis, heldSize, /* superseded= */ null)
                     : null;
         }
-        if (last != null && last.size > 0 && last.request.equals(request.id())) {
-            return new CapacityFloor(last.request, last.size, last.needed, last.load, request.untilMillis(), heldSize);
+        if (isHeld && heldSize == null) {
+            heldSize = decision.size();
+        } else if (!isHeld && request.outcome() == CapacityRequest.Outcome.DONE) {
+            heldSize = null;
         }
-        CapacityFloor first = ArrivingLoad.floor(request, target, pool, nowMillis);
+        CapacityFloor known = last == null ? null : last.find(request.id());
+        CapacityFloor next = known == null ? ArrivingLoad.floor(request, target, pool, nowMillis) : known;
+        CapacityFloor earlier = stillRequested(known == null ? last : known.superseded, requests);
         return new CapacityFloor(
-                first.request,
-                first.size,
-                first.needed,
-                first.load,
-                first.untilMillis,
-                isHeld && heldSize == null ? (Integer) decision.size() : heldSize);
+                next.request, next.size, next.needed, next.load, request.untilMillis(), heldSize, earlier);
+    }
+
+    /** Returns the floor that was computed for a request, among this and the superseded ones; null if it set no size. */
+    @Nullable
+    CapacityFloor find(String id) {
+        if (size > 0 && request.equals(id)) {
+            return this;
+        }
+        return superseded == null ? null : superseded.find(id);
+    }
+
+    /** Returns a chain of floors without those whose requests have been deleted. */
+    private static @Nullable CapacityFloor stillRequested(
+            @Nullable CapacityFloor floor, Collection<CapacityRequest> requests) {
+        if (floor == null) {
+            return null;
+        }
+        CapacityFloor rest = stillRequested(floor.superseded, requests);
+        return floor.size > 0 && requests.stream().anyMatch(each -> each.id().equals(floor.request))
+                ? new CapacityFloor(
+                        floor.request,
+                        floor.size,
+                        floor.needed,
+                        floor.load,
+                        floor.untilMillis,
+                        /* heldSize= */ null,
+                        rest)
+                : rest;
     }
 
     /** Returns the required size with this floor applied. A manual override is raised too, but stays in place. */

@@ -2,6 +2,7 @@ package io.headgate.autoscale.control;
 
 import java.time.Instant;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A drill's request to size a site's pools for the load that is about to move there. It names no size, because only the
@@ -13,6 +14,7 @@ import java.util.Objects;
  * @param isReturn whether clients return to a drained site, which may be only a part of those at {@code from}
  * @param sinceMillis when it was first made, in milliseconds since 1970
  * @param untilMillis when it expires
+ * @param outcome how its run has ended; null while that continues
  */
 public record CapacityRequest(
         int version,
@@ -22,8 +24,15 @@ public record CapacityRequest(
         int percent,
         boolean isReturn,
         long sinceMillis,
-        long untilMillis) {
+        long untilMillis,
+        @Nullable Outcome outcome) {
     static final int VERSION = 1;
+
+    /** How the run that made a request has ended. */
+    public enum Outcome {
+        DONE,
+        ROLLED_BACK
+    }
 
     public CapacityRequest {
         Objects.requireNonNull(id, "id");
@@ -36,12 +45,17 @@ public record CapacityRequest(
 
     /** Returns a request that is made now, and has no effect before it gets a later {@link #until}. */
     public static CapacityRequest of(String id, String from, String to, int percent, boolean isReturn, Instant now) {
-        return new CapacityRequest(VERSION, id, from, to, percent, isReturn, now.toEpochMilli(), now.toEpochMilli());
+        return new CapacityRequest(
+                VERSION, id, from, to, percent, isReturn, now.toEpochMilli(), now.toEpochMilli(), /* outcome= */ null);
     }
 
     /** Returns the same request with another expiry. */
     public CapacityRequest until(Instant end) {
-        return new CapacityRequest(version, id, from, to, percent, isReturn, sinceMillis, end.toEpochMilli());
+        return new CapacityRequest(version, id, from, to, percent, isReturn, sinceMillis, end.toEpochMilli(), outcome);
+    }
+
+    CapacityRequest ended(Outcome how) {
+        return new CapacityRequest(version, id, from, to, percent, isReturn, sinceMillis, untilMillis, how);
     }
 
     boolean isOver(long nowMillis) {

@@ -1,12 +1,13 @@
 package io.headgate.autoscale.control;
 
+import io.headgate.autoscale.control.CapacityRequest.Outcome;
 import io.headgate.autoscale.control.TargetCapacity.State;
 import io.headgate.configuration.model.ScalingConfig;
 import io.headgate.fleet.leader.LeaderLease;
 import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.membership.ServingState;
-import io.headgate.store.Bytes;
 import io.headgate.store.Store;
+import io.headgate.store.Transaction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -29,7 +30,7 @@ public record FailoverCapacity(Store store, List<ScalingPlan> plans) {
     /** The time for DNS caches to expire, and for the nodes to report whole minutes of the new load. */
     private static final Duration ARRIVAL = Duration.ofMinutes(5);
 
-    /** The time for clients to leave again after a rollback. */
+    /** The time for clients to leave a site again, after a rollback or a failback. */
     private static final Duration DEPARTURE = Duration.ofMinutes(2);
 
     /** The time for electing a leader, and for the nodes' health checks and reports. */
@@ -61,14 +62,61 @@ public record FailoverCapacity(Store store, List<ScalingPlan> plans) {
 
     /**
      * Stores or renews a request. It lasts until a load that moves at the given time has passed the moving median, so
-     * that the windows know it.
+     * that the windows know it. A renewal after the run's end has no effect.
      *
      * @param lease the owner's, which fences the write
      */
     public void request(LeaderLease lease, CapacityRequest request, Instant lastMove) {
-        CapacityRequest next =
-                request.until(lastMove.plus(ARRIVAL).plus(longest(ScalingConfig.Behavior::median, request.to())));
-        lease.write(transaction -> transaction.put(ScalingKeys.request(next.id()), ScalingKeys.value(next)));
+        lease.write(transaction -> {
+            CapacityRequest stored = stored(transaction, request.id());
+            if (stored == null || stored.outcome() == null) {
+                put(transaction, lastingAfter(lastMove, request));
+            }
+        });
+    }
+
+    private CapacityRequest lastingAfter(Instant lastMove, CapacityRequest request) {
+        return request.until(lastMove.plus(ARRIVAL).plus(longest(ScalingConfig.Behavior::median, request.to())));
+    }
+
+    /**
+     * Renews the request of a run that has succeeded for the last time, and ends those that the run has made obsolete.
+     * They were kept until now, because a rollback would have needed them.
+     *
+     * @param hasLeft whether the clients that earlier runs moved to this one's source have left it
+     */
+    public void finish(LeaderLease lease, CapacityRequest request, boolean hasLeft) {
+        if (plans.isEmpty()) {
+            return;
+        }
+        Instant departed = lease.time().plus(DEPARTURE);
+        List<CapacityRequest> others = ScalingController.read(store).requests().values().stream()
+                .filter(other -> other.version() <= CapacityRequest.VERSION
+                        && !other.id().equals(request.id()))
+                .toList();
+        lease.write(transaction -> {
+            for (CapacityRequest other : others) {
+                if (other.to().equals(request.to())) {
+                    transaction.delete(ScalingKeys.request(other.id()));
+                } else if (hasLeft && other.to().equals(request.from()) && !other.isOver(departed.toEpochMilli())) {
+                    put(transaction, other.until(departed));
+                }
+            }
+            if (scales(request.to())) {
+                put(transaction, lastingAfter(lease.time(), request).ended(Outcome.DONE));
+            }
+        });
+    }
+
+    private static @Nullable CapacityRequest stored(Transaction transaction, String id) {
+        return transaction
+                .get(ScalingKeys.request(id))
+                .flatMap(found -> ScalingKeys.read(found, CapacityRequest.class, _ -> {}))
+                .orElse(null);
+    }
+
+    private static void put(Transaction transaction, CapacityRequest request) {
+        transaction.put(ScalingKeys.request(request.id()), ScalingKeys.value(request));
     }
 
     /**
@@ -77,16 +125,12 @@ public record FailoverCapacity(Store store, List<ScalingPlan> plans) {
      * @param hasClients whether clients may have moved, which keep the capacity until they have left again
      */
     public static void release(LeaderLease lease, String id, boolean hasClients) {
-        Bytes key = ScalingKeys.request(id);
         lease.write(transaction -> {
-            CapacityRequest stored = transaction
-                    .get(key)
-                    .flatMap(found -> ScalingKeys.read(found, CapacityRequest.class, _ -> {}))
-                    .orElse(null);
+            CapacityRequest stored = stored(transaction, id);
             if (stored != null && hasClients) {
-                transaction.put(key, ScalingKeys.value(stored.until(lease.time().plus(DEPARTURE))));
+                put(transaction, stored.until(lease.time().plus(DEPARTURE)).ended(Outcome.ROLLED_BACK));
             } else {
-                transaction.delete(key);
+                transaction.delete(ScalingKeys.request(id));
             }
         });
     }

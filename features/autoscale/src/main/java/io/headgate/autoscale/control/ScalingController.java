@@ -384,7 +384,7 @@ public final class ScalingController implements SingletonController<ControllerCo
                         sizes.requests().values(),
                         nowMillis);
         ScalingDecision next = ScalingStateMachine.next(
-                order.flooredAt(floor),
+                order.flooredAt(floor, sizes.requests()),
                 floor == null ? need : floor.apply(need),
                 actuator.follow(order),
                 plan,

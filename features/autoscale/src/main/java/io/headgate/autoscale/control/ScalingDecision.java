@@ -3,6 +3,7 @@ package io.headgate.autoscale.control;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -311,11 +312,15 @@ public record ScalingDecision(
         return with(draft -> draft.resume = request);
     }
 
-    /** Sets the floor. A drill is waiting for a new one, so that ends the backoff after earlier failures. */
-    ScalingDecision flooredAt(@Nullable CapacityFloor next) {
-        boolean isNew = next != null
-                && next.size() > 0
-                && (floor == null || floor.size() == 0 || !floor.request().equals(next.request()));
+    /**
+     * Sets the floor. A running drill waits for a new one, so that ends the backoff after earlier failures.
+     *
+     * @param requests the stored requests, by id
+     */
+    ScalingDecision flooredAt(@Nullable CapacityFloor next, Map<String, CapacityRequest> requests) {
+        CapacityRequest request = next == null || next.size() == 0 ? null : requests.get(next.request());
+        boolean isNew =
+                request != null && request.outcome() == null && (floor == null || floor.find(request.id()) == null);
         ScalingDecision floored = with(draft -> draft.floor = next);
         return isNew && stage != Stage.STOPPED ? floored.failing(null) : floored;
     }

@@ -226,6 +226,65 @@ class FailoverCapacityTest {
         assertThat(decision("east")).returns(held, ScalingDecision::size).returns(null, ScalingDecision::floor);
     }
 
+    private CapacityRequest later(String from, String to) {
+        return CapacityRequest.of("drill 2", from, to, 100, /* isReturn= */ to.equals("east"), now);
+    }
+
+    @Test
+    void anEarlierMinimumReturnsUnchangedWhenALaterRunFails() {
+        start(LEAN);
+        request(failover(100));
+        drained = Map.of("east", "site east is drained");
+        loads.put("east", 60);
+        request(later("east", "west"));
+        assertThat(decision("west").size()).isEqualTo(9);
+
+        asRunner(lease -> FailoverCapacity.release(lease, "drill 2", /* hasClients= */ false));
+        run(Duration.ofMinutes(2));
+
+        assertThat(decision("west").words()).startsWith("at least 5 for drill 1");
+        assertThat(decision("west").size()).isEqualTo(5);
+    }
+
+    @Test
+    void aDrainedSiteReturnsToItsHeldSizeAfterAFailbackThatHadEndedTheDrain() {
+        start(LEAN);
+        int held = decision("east").size();
+        moveToWest();
+        loads.put("west", 75);
+        run(Duration.ofMinutes(2));
+        request(CapacityRequest.of(ID, "west", "east", 100, /* isReturn= */ true, now));
+        asRunner(lease -> FailoverCapacity.release(lease, ID, /* hasClients= */ false));
+        run(POLL);
+        request(later("west", "east"));
+        drained = Map.of();
+        run(POLL);
+
+        moveToWest();
+        asRunner(lease -> FailoverCapacity.release(lease, "drill 2", /* hasClients= */ true));
+        run(Duration.ofMinutes(4));
+
+        assertThat(decision("east")).returns(held, ScalingDecision::size).returns(null, ScalingDecision::floor);
+    }
+
+    @Test
+    void onlyTheNewRequestOfARunningDrillEndsTheBackoff() {
+        start(LEAN);
+        westActuator = new ActuationStatus.Failed("no machines", /* ready= */ 1);
+        request(failover(100));
+        run(Duration.ofMinutes(5));
+        int before = decision("west").failures();
+        request(later("east", "west"));
+        run(Duration.ofMinutes(2));
+        int failures = decision("west").failures();
+        assertThat(failures).isBetween(2, before - 1);
+
+        asRunner(lease -> FailoverCapacity.release(lease, "drill 2", /* hasClients= */ false));
+        run(POLL);
+
+        assertThat(decision("west").failures()).isGreaterThanOrEqualTo(failures);
+    }
+
     @Test
     void aSiteThatWasLostLongAgoCountsWithItsPeak() {
         largeWindow = "1h";
@@ -357,7 +416,7 @@ class FailoverCapacityTest {
     void aRequestOfALaterVersionIsIgnored() {
         start(LEAN);
 
-        request(new CapacityRequest(2, ID, "east", "west", 100, /* isReturn= */ false, 0, 0));
+        request(new CapacityRequest(2, ID, "east", "west", 100, /* isReturn= */ false, 0, 0, /* outcome= */ null));
 
         assertThat(decision("west").floor()).isNull();
     }

@@ -82,8 +82,9 @@ class ScalingDiagnosisTest {
     }
 
     private static List<ScalingBlocker> floored() {
-        var floor = new CapacityFloor("drill 7", 3, 3, 2, 60_000, /* heldSize= */ null);
-        return ScalingDiagnosis.onLeader(ScalingDecision.first(3, PLAN, 0).flooredAt(floor), SAME, DONE, PLAN);
+        var floor = new CapacityFloor("drill 7", 3, 3, 2, 60_000, /* heldSize= */ null, /* superseded= */ null);
+        return ScalingDiagnosis.onLeader(
+                ScalingDecision.first(3, PLAN, 0).flooredAt(floor, Map.of()), SAME, DONE, PLAN);
     }
 
     private static List<ScalingBlocker> limited(Limit limit) {

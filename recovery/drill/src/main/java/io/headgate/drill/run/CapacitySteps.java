@@ -5,6 +5,7 @@ import io.headgate.autoscale.control.FailoverCapacity;
 import io.headgate.autoscale.control.TargetCapacity;
 import io.headgate.autoscale.control.TargetCapacity.State;
 import io.headgate.configuration.yaml.DurationBounds;
+import io.headgate.drill.plan.RunKind;
 import io.headgate.drill.plan.SiteCapacity;
 import io.headgate.fleet.leader.LeaderLease;
 import io.headgate.fleet.membership.NodeReport;
@@ -34,6 +35,12 @@ record CapacitySteps(Store store, TargetRecheck recheck, boolean isForced, Consu
 
     void renew(DrillRun run, LeaderLease lease) {
         SiteCapacity.of(run.plan(), store).request(lease, request(run), lease.time());
+    }
+
+    void finish(DrillRun run, LeaderLease lease) {
+        CapacityRequest request = request(run);
+        boolean hasLeft = run.kind() != RunKind.PRACTICE && request.percent() == 100;
+        SiteCapacity.of(run.plan(), store).finish(lease, request, hasLeft);
     }
 
     /** Requests the capacity, and waits until the target's nodes have it. */

@@ -232,10 +232,10 @@ public final class DrillRunner {
                         : inputs.poll(Math.max(0, wake - clock.millis()), TimeUnit.MILLISECONDS);
                 take(next == null ? new Input.Tick() : next);
             }
-            if (run.scalesFirst() && !machine.isBack()) {
+            if (run.kind() != RunKind.REJOIN && !machine.isBack()) {
                 // The capacity lasts from the end of the run. If this fails, it lasts from the previous renewal.
                 Attempt<Boolean> _ = Attempt.at(() -> {
-                    renewCapacity();
+                    executor.finishCapacity(run, turn.at(clock.instant()));
                     return true;
                 });
             }

@@ -321,6 +321,11 @@ public final class PlanExecutor implements StepExecutor, AutoCloseable {
         capacity.renew(run, lease);
     }
 
+    @Override
+    public void finishCapacity(DrillRun run, LeaderLease lease) {
+        capacity.finish(run, lease);
+    }
+
     /** Returns the data stores by name. They are closed with this. */
     public Map<String, DataStore> stores() {
         return Collections.unmodifiableMap(stores);

@@ -19,6 +19,9 @@ public interface StepExecutor {
     /** Requests or renews the capacity at the run's target, which otherwise expires. Does not wait for it. */
     default void renewCapacity(DrillRun run, LeaderLease lease) {}
 
+    /** Renews the capacity after a run has succeeded, and ends the requests of earlier runs that it supersedes. */
+    default void finishCapacity(DrillRun run, LeaderLease lease) {}
+
     /** Looks whether a {@link RunGuard} of the plan holds at this moment. Gives null if so, and otherwise why not. */
     @Nullable
     String trouble(DrillRun run, RunGuard guard) throws InterruptedException;

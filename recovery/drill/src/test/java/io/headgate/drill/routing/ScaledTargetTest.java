@@ -268,6 +268,27 @@ class ScaledTargetTest {
     }
 
     @Test
+    void aFailbackEndsTheMinimumAtTheSiteThatItLeaves() throws Exception {
+        start(9);
+        run(RunKind.FAILOVER, MOVES, /* isForced= */ false);
+
+        run(RunKind.FAILBACK, MOVES, /* isForced= */ true);
+
+        assertThat(request().orElseThrow().untilMillis())
+                .isLessThanOrEqualTo(Instant.now().plusSeconds(120).toEpochMilli());
+    }
+
+    @Test
+    void aRunThatSucceedsDeletesEarlierRequestsForItsTarget() throws Exception {
+        start(9);
+        run(RunKind.DISASTER, MOVES, /* isForced= */ false);
+
+        run(RunKind.DISASTER, MOVES, /* isForced= */ false);
+
+        assertThat(ScalingController.read(fleet.store).requests()).containsOnlyKeys("drill 2");
+    }
+
+    @Test
     void onlyPlannedRunsTowardsAScaledSiteGetTheStep() throws Exception {
         fleet.apply(UNTIED);
         fleet.report("west", ReportingFleet.traffic(Map.of()));
