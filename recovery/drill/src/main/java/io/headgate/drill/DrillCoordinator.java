@@ -365,16 +365,33 @@ public final class DrillCoordinator {
                     hasMoved);
         }
         RunTimeline timeline = timeline(run);
+        List<ReadinessFinding> remaining = new ArrayList<>(found);
+        List<String> notes = new ArrayList<>(notes(run, file));
+        String scaled = scaled(timeline);
+        if (scaled != null && remaining.removeIf(finding -> finding.id().equals("scales-first"))) {
+            notes.add("The run scaled " + run.to() + " first: " + scaled + ".");
+        }
         return keep(new DrillReport(
                 over,
                 timeline.parts(),
                 timeline.turns(),
                 services,
                 List.of(),
-                known(plan, found),
-                notes(run, file),
+                known(plan, remaining),
+                notes,
                 checks,
                 routing));
+    }
+
+    /** Returns the result of the step that scales the target; null unless it has succeeded. */
+    private static @Nullable String scaled(RunTimeline timeline) {
+        return timeline.parts().reversed().stream()
+                .filter(part -> "scale".equals(part.action())
+                        && part.part().equals("act")
+                        && part.result().equals("done"))
+                .map(DrillReport.PartTime::words)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Checks the name servers if the run has touched a drain or a writer. A failure must not cost the report. */

@@ -54,7 +54,7 @@ final class DrillConsole {
 
     /** Carries out a drill whose journal others need. */
     int runKept(DrillPlan plan, Work work) throws InterruptedException {
-        return DrillCommand.withJournal(plan, folder, client, store -> run(store, work));
+        return DrillCommand.withJournal(plan, folder, client, store -> runResumable(store, work));
     }
 
     /** Carries out one that ends with this process. */
@@ -64,7 +64,25 @@ final class DrillConsole {
 
     /** Carries out one of which only the nodes' store knows the plan. */
     int runShared(Work work) throws InterruptedException {
-        return client.withStore(store -> run(store, work));
+        return client.withStore(store -> runResumable(store, work));
+    }
+
+    /** A signal ends only the runner. The hint does not read the store, which might delay the exit. */
+    private int runResumable(Store store, Work work) throws InterruptedException {
+        var hint = new Thread(
+                () -> client.warn("Interrupted. A drill that has started is still open: continue it with headgate"
+                        + " drill resume, or roll it back with headgate drill stop."),
+                "drill-hint");
+        Runtime.getRuntime().addShutdownHook(hint);
+        try {
+            return run(store, work);
+        } finally {
+            try {
+                Runtime.getRuntime().removeShutdownHook(hint);
+            } catch (IllegalStateException _) {
+                // The process is already exiting, and prints the hint.
+            }
+        }
     }
 
     /** Gives the exit code: 0 if it went as planned. */

@@ -38,7 +38,20 @@ record CapacityAssessment(
                     sizes() + ", and its last change failed: " + problem,
                     "repair its actuator or replicas");
         }
-        return limit == null ? result(State.PENDING, sizes(), "") : limit;
+        return limit == null ? result(State.PENDING, sizes(), reserveAdvice()) : limit;
+    }
+
+    private String reserveAdvice() {
+        String advice = "to have the capacity in a disaster too, ";
+        if (decision.held() != null) {
+            return advice + "end the hold: " + decision.held();
+        }
+        if (!plan.config().reserve()) {
+            return advice + "use reserve: true and a min-replicas above 0";
+        }
+        return decision.size() == 0
+                ? advice + "use a min-replicas above 0"
+                : "its reserve follows the load history, so check again after some minutes at this load";
     }
 
     /**
@@ -111,8 +124,9 @@ record CapacityAssessment(
         if (override != null && override.size() < floor.size() && !override.isOver(floor.untilMillis())) {
             return result(
                     State.LIMITED,
-                    "needs " + amount(floor.size()) + " at " + site() + ", but after the drill " + override.by()
-                            + "'s override of " + override.size() + " applies until " + override.until(),
+                    "needs " + amount(floor.size()) + " at " + site() + ", but will shrink to " + override.size()
+                            + " after the drill, because " + override.by() + " has set that size until "
+                            + override.until(),
                     "run headgate scale release " + plan.name());
         }
         return null;

@@ -68,7 +68,7 @@ public record CapacityFloor(
                 next.request, next.size, next.needed, next.load, request.untilMillis(), heldSize, earlier);
     }
 
-    /** Returns the floor that was computed for a request, among this and the superseded ones; null if it set no size. */
+    /** Returns a request's floor, among this and the superseded ones; null if it has set no size. */
     @Nullable
     CapacityFloor find(String id) {
         if (size > 0 && request.equals(id)) {

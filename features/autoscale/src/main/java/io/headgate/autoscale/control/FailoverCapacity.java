@@ -226,7 +226,7 @@ public record FailoverCapacity(Store store, List<ScalingPlan> plans) {
                     pool,
                     State.LIMITED,
                     "is not scaled beforehand, because the scaling leader " + oldLeader + " runs an earlier release",
-                    "upgrade that node, or run headgate scale set " + plan.name());
+                    "upgrade that node, or run headgate scale set " + plan.name() + " SIZE --for 1h");
         }
         String problem = stored.problems().get(plan.name());
         return new TargetCapacity(

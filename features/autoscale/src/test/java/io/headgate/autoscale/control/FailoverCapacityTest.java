@@ -153,6 +153,15 @@ class FailoverCapacityTest {
     }
 
     @Test
+    void aPoolWhoseReserveLacksHistoryIsNotToldToEnableIt() {
+        start("max-replicas: 12, " + EXEC);
+        loads.put("east", 80);
+        run(POLL);
+
+        assertThat(preview().advice()).startsWith("its reserve follows the load history");
+    }
+
+    @Test
     void theLoadMayExceedTheFloor() {
         start(LEAN);
         request(failover(100));
@@ -188,7 +197,10 @@ class FailoverCapacityTest {
 
         TargetCapacity result = request(failover(100));
         assertThat(result.state()).isEqualTo(State.LIMITED);
-        assertThat(result.describe()).contains("ann's override of 3", "headgate scale release west");
+        assertThat(result.describe())
+                .contains(
+                        "will shrink to 3 after the drill, because ann has set that size",
+                        "headgate scale release west");
         assertThat(decision("west").size()).isEqualTo(5);
 
         asRunner(lease -> FailoverCapacity.release(lease, ID, /* hasClients= */ false));
@@ -409,6 +421,7 @@ class FailoverCapacityTest {
         assertThat(List.of(preview(), progress(failover(100)))).allSatisfy(result -> {
             assertThat(result.state()).isEqualTo(State.LIMITED);
             assertThat(result.detail()).contains("east runs an earlier release");
+            assertThat(result.advice()).endsWith("headgate scale set west SIZE --for 1h");
         });
     }
 

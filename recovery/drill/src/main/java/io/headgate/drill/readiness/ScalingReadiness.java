@@ -43,7 +43,7 @@ final class ScalingReadiness {
                         Severity.NOTE,
                         subject,
                         message + ", so a planned run scales it first",
-                        "to have the capacity in a disaster too, use reserve: true and a min-replicas above 0"));
+                        target.advice()));
             case LIMITED, BLOCKED ->
                 Stream.of(ProxyReadiness.finding(
                         "scaling-limited",

@@ -121,8 +121,14 @@ record CapacitySteps(Store store, TargetRecheck recheck, boolean isForced, Consu
     }
 
     StepOutcome release(StepTask task) {
+        List<RunJournalEntry> journal = new DrillStore(store).journal(task.run().id());
+        boolean wasSkipped = journal.stream()
+                .anyMatch(entry -> entry.input() instanceof RunStateMachine.Input.Skipped skipped
+                        && skipped.step().equals(Runbook.SCALE_TARGET));
         FailoverCapacity.release(
-                task.turn(), request(task.run()).id(), task.facts().containsKey(SCALED));
+                task.turn(),
+                request(task.run()).id(),
+                wasSkipped || task.facts().containsKey(SCALED));
         return new StepOutcome.Done("released the capacity at " + task.run().to());
     }
 }

@@ -255,6 +255,9 @@ public final class DrillRunner {
             lastMillis = Math.max(lastMillis, clock.millis());
             wakeAtMillis = null;
             boolean wasBack = machine.isBack();
+            boolean isSkipped = input instanceof Input.Ended ended
+                    && ended.outcome() instanceof StepOutcome.Failed
+                    && machine.isSkipping(ended.step());
             List<Effect> effects = machine.step(input, lastMillis);
             if (input instanceof Input.Ended(var _, var _, var _, StepOutcome.Done(var _, var its))) {
                 remember(its);
@@ -270,7 +273,7 @@ public final class DrillRunner {
             if (!(input instanceof Input.Tick) || !effects.stream().allMatch(Effect.WakeAt.class::isInstance)) {
                 number++;
                 DrillStore.append(turn, record.id(), RunJournalEntry.of(number, lastMillis, input), end);
-                tell(input, wasBack);
+                tell(input, wasBack, isSkipped);
             }
             effects.forEach(this::carryOut);
             over = end;
@@ -281,11 +284,11 @@ public final class DrillRunner {
             return record.ended(Instant.ofEpochMilli(lastMillis).toString(), how, machine.why());
         }
 
-        private void tell(Input input, boolean wasBack) {
+        private void tell(Input input, boolean wasBack, boolean isSkipped) {
             if (input instanceof Input.Ended(var step, var part, var _, var outcome)) {
                 String words = outcome.words().isEmpty() ? "done" : outcome.words();
-                told.accept(step + ", " + RunStateMachine.words(part) + ": " + words
-                        + (outcome instanceof StepOutcome.Failed ? " (failed)" : ""));
+                String result = words + (outcome instanceof StepOutcome.Failed ? " (failed)" : "");
+                told.accept(step + ", " + RunStateMachine.words(part) + ": " + (isSkipped ? "skipped" : result));
             }
             if (machine.isBack() != wasBack) {
                 told.accept((wasBack ? "rollback abandoned, continuing: " : "rolling back: ") + machine.why());

@@ -213,6 +213,12 @@ public final class RunStateMachine {
         return courses.values().stream().anyMatch(course -> course.hasActed && Runbook.mayAffectClients(course.step));
     }
 
+    /** Returns whether an operator has skipped a step that has not ended yet. */
+    boolean isSkipping(String step) {
+        StepProgress course = courses.get(step);
+        return course != null && course.isSkipped;
+    }
+
     /** Returns whether the run has asked for capacity at its target, and has not begun to roll that back. */
     boolean holdsCapacity() {
         StepProgress scaleUp = courses.get(Runbook.SCALE_TARGET);

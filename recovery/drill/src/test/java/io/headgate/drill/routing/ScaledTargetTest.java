@@ -156,7 +156,8 @@ class ScaledTargetTest {
         assertThat(report.run().ending()).isEqualTo("done");
         assertThat(report.parts().getFirst().words()).isEqualTo("pool shop has 4 replicas at west");
         assertThat(drainedAtGrowth).containsOnly(false);
-        assertThat(report.findings()).anyMatch(each -> each.finding().id().equals("scales-first"));
+        assertThat(report.findings()).noneMatch(each -> each.finding().id().equals("scales-first"));
+        assertThat(report.notes()).containsExactly("The run scaled west first: pool shop has 4 replicas at west.");
         assertThat(isEastDrained()).isTrue();
         assertThat(request()).as("it outlasts the run").isPresent();
     }
@@ -183,6 +184,20 @@ class ScaledTargetTest {
 
         assertThat(report.run().why()).startsWith("scale target site: west cannot take over: sites.west: no Headgate");
         assertThat(isEastDrained()).isFalse();
+    }
+
+    @Test
+    void aSkippedStepIsNoFailureAndKeepsItsCapacityForARollback() throws Exception {
+        start(9);
+        growth = ActuationStatus.WORKING;
+        afterPoll = () -> answering(OperatorSignal.SKIP).ask(1, "scale target site", "");
+
+        DrillReport report = run(
+                RunKind.FAILOVER, "steps: { move: { shift: 100% }, ask: { confirm: Stay } }", /* isForced= */ false);
+
+        assertThat(progress).contains("scale target site, doing: skipped");
+        assertThat(report.findings()).anyMatch(each -> each.finding().id().equals("scales-first"));
+        assertThat(request()).as("the clients need time to leave").isPresent();
     }
 
     @Test
