@@ -13,6 +13,7 @@ import io.headgate.drill.plan.RunKind;
 import io.headgate.drill.plan.SiteCapacity;
 import io.headgate.drill.plan.StepGraph;
 import io.headgate.drill.readiness.FailoverReadiness;
+import io.headgate.drill.readiness.TargetRecheck;
 import io.headgate.drill.readiness.WriteExposure;
 import io.headgate.drill.rehearsal.Rehearsal;
 import io.headgate.drill.report.DrillReport;
@@ -332,13 +333,15 @@ public final class DrillCoordinator {
         List<DataStoreCheck> checks;
         List<RoutingCheck> routing;
         RunRecord over;
+        boolean isForced = Boolean.TRUE.equals(record.forced());
         try (DrillCanaries canaries = DrillCanaries.start(plan, around.folder());
                 PlanExecutor executor = new PlanExecutor(
                         plan,
                         folder(file),
                         around.store(),
+                        new TargetRecheck(around.store(), folder(file), isForced),
                         around.prompt(),
-                        Boolean.TRUE.equals(record.forced()),
+                        isForced,
                         around.told())) {
             // A site that is gone serves nobody, and one who goes on with a run has no time to lose.
             if (run.kind() != RunKind.DISASTER

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  * @param isForced whether missing capacity is only a warning
  * @param progress receives a line whenever the step waits for something else
  */
-record CapacitySteps(Store store, TargetRecheck recheck, boolean isForced, Consumer<String> progress) {
+record CapacitySteps(Store store, TargetCheck recheck, boolean isForced, Consumer<String> progress) {
     private static final Duration POLL = Duration.ofMillis(250);
 
     /** The fact that later steps may have moved clients. */

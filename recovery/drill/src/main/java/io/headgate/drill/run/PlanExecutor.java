@@ -58,7 +58,7 @@ public final class PlanExecutor implements StepExecutor, AutoCloseable {
     private final DrainSteps drains;
     private final WriterSteps writers;
     private final CapacitySteps capacity;
-    private final TargetRecheck target;
+    private final TargetCheck target;
     private final OperatorPrompt prompt;
     private final boolean isForced;
     private final Map<String, DataStore> stores = new TreeMap<>();
@@ -72,6 +72,7 @@ public final class PlanExecutor implements StepExecutor, AutoCloseable {
             DrillPlan plan,
             Path folder,
             Store store,
+            TargetCheck target,
             OperatorPrompt prompt,
             boolean isForced,
             Consumer<String> progress) {
@@ -83,7 +84,7 @@ public final class PlanExecutor implements StepExecutor, AutoCloseable {
         this.prompt = prompt;
         drains = new DrainSteps(plan, store, folder);
         writers = new WriterSteps(store);
-        target = new TargetRecheck(store, folder, isForced);
+        this.target = target;
         capacity = new CapacitySteps(store, target, isForced, progress);
         plan.stores().forEach((name, spec) -> stores.put(name, DataStores.open(name, spec, store)));
     }

@@ -108,7 +108,7 @@ public final class Runbook {
     }
 
     /** Returns whether a step may move clients, or start an outage. */
-    static boolean mayAffectClients(RunbookStep step) {
+    public static boolean mayAffectClients(RunbookStep step) {
         return switch (step.action()) {
             case StepAction.Drain _,
                     StepAction.Shift _,

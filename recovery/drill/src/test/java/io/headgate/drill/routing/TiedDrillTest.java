@@ -14,6 +14,7 @@ import io.headgate.drill.plan.DrillPlan;
 import io.headgate.drill.plan.PlanResult;
 import io.headgate.drill.plan.RunKind;
 import io.headgate.drill.readiness.FailoverReadiness;
+import io.headgate.drill.readiness.TargetRecheck;
 import io.headgate.drill.report.DrillReport;
 import io.headgate.drill.report.DrillVerdict;
 import io.headgate.drill.run.DrillRun;
@@ -170,8 +171,9 @@ class TiedDrillTest {
 
     private StepOutcome firstStep(RunKind kind, DrillPlan plan) throws InterruptedException {
         var run = new DrillRun(1, kind, plan, "east", "west", Instant.EPOCH, "tester");
-        try (var executor =
-                new PlanExecutor(plan, directory, fleet.store, (_, _, _) -> {}, /* isForced= */ false, _ -> {})) {
+        var target = new TargetRecheck(fleet.store, directory, /* isForced= */ false);
+        try (var executor = new PlanExecutor(
+                plan, directory, fleet.store, target, (_, _, _) -> {}, /* isForced= */ false, _ -> {})) {
             return DrillRunner.inTurn(
                     fleet.store,
                     "tester",

@@ -1,11 +1,14 @@
-package io.headgate.drill.run;
+package io.headgate.drill.readiness;
 
 import io.headgate.drill.plan.ProxyConfigSnapshot;
 import io.headgate.drill.plan.RunKind;
 import io.headgate.drill.plan.RunbookStep;
 import io.headgate.drill.plan.StepAction;
-import io.headgate.drill.readiness.FailoverReadiness;
-import io.headgate.drill.readiness.ServingReadiness;
+import io.headgate.drill.run.DrillRun;
+import io.headgate.drill.run.Runbook;
+import io.headgate.drill.run.StepTask;
+import io.headgate.drill.run.TargetCheck;
+import io.headgate.drill.run.TargetPreparation;
 import io.headgate.fleet.membership.NodeReport;
 import io.headgate.store.Store;
 import io.headgate.telemetry.ReadinessFinding;
@@ -17,15 +20,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks again that a planned run's target can serve, because the readiness checks may be hours old. The steps that
- * move clients wait for that instead, in {@link DrainSteps#awaitTarget}. Thread-safe; blocks.
+ * move clients wait for that instead. Thread-safe; blocks.
  *
  * @param folder of the plan's file
  * @param isForced whether the checks are omitted
  */
-record TargetRecheck(Store store, Path folder, boolean isForced) {
-    /** Returns why a step must not start an outage; null if it may, or if it does not start one. */
-    @Nullable
-    String before(StepTask task) {
+public record TargetRecheck(Store store, Path folder, boolean isForced) implements TargetCheck {
+    @Override
+    public @Nullable String before(StepTask task) {
         StepAction action = task.step().action();
         boolean changesWriter = action instanceof StepAction.Fence || action instanceof StepAction.Promote;
         boolean isCustom = action instanceof StepAction.Command || action instanceof StepAction.Call;
@@ -45,9 +47,8 @@ record TargetRecheck(Store store, Path folder, boolean isForced) {
                 ServingReadiness.of(_ -> false, _ -> false, task.run().to(), NodeReport.all(store)));
     }
 
-    /** Returns why the target cannot take over, at a step before any outage; null if it can. */
-    @Nullable
-    String problem(StepTask task, List<NodeReport> nodes) {
+    @Override
+    public @Nullable String problem(StepTask task, List<NodeReport> nodes) {
         DrillRun run = task.run();
         if (!applies(run)) {
             return null;
