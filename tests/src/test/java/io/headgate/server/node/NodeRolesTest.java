@@ -6,6 +6,7 @@ import io.headgate.server.testing.LiveCommand;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.testing.RunningStore.Run;
 import io.headgate.server.torture.StoreLoopback;
+import io.headgate.testkit.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -13,6 +14,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -145,7 +147,8 @@ class NodeRolesTest {
         assertThat(get(webPort(1), "/")).isEqualTo("second");
 
         east.close();
-        west.await("is unavailable");
+        // If a commit is in flight, the node asks for its outcome ten times, for five seconds each, before it gives up.
+        Await.until(Duration.ofMinutes(2), west::said, () -> west.said().contains("is unavailable"));
         assertThat(get(webPort(1), "/")).isEqualTo("second");
 
         LiveCommand back = start(0);
