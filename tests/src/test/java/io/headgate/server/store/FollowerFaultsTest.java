@@ -27,6 +27,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -140,7 +141,9 @@ class FollowerFaultsTest {
     }
 
     private void awaitTask(String name, Predicate<RowCells> condition) throws Exception {
+        // A follower whose commit is in flight asks for its outcome ten times, for five seconds each, before it fails.
         Await.until(
+                Duration.ofMinutes(2),
                 () -> "the task " + name + " in " + statusText() + node.said(),
                 () -> status().rows("tasks").stream()
                         .filter(task -> task.text("name").equals(name))

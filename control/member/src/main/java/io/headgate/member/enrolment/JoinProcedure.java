@@ -159,12 +159,15 @@ public final class JoinProcedure {
     /** Returns false for a member that is down, and throws if a running one is blocked in either direction. */
     private boolean isReachable(EnrolledMachine member, List<Integer> ports) throws IOException {
         String failure = EnrolmentClient.probe(member.address(), member.clientPort());
-        if (failure != null
-                && !probe(contact, member.address(), List.of(member.clientPort()))
-                        .failures()
-                        .isEmpty()) {
-            warnings.accept("the member " + member.name() + " is down, so the connections to it were not checked");
-            return false;
+        if (failure != null) {
+            if (!probe(contact, member.address(), List.of(member.clientPort()))
+                    .failures()
+                    .isEmpty()) {
+                warnings.accept("the member " + member.name() + " is down, so the connections to it were not checked");
+                return false;
+            }
+            // The member may have started between the two probes.
+            failure = EnrolmentClient.probe(member.address(), member.clientPort());
         }
         if (failure == null && machine.role().votes()) {
             failure = EnrolmentClient.probe(member.address(), member.peerPort());
