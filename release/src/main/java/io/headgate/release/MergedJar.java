@@ -36,8 +36,7 @@ final class MergedJar {
     private static final Pattern LISTS = Pattern.compile("META-INF/(services/.+|io\\.netty\\.versions\\.properties)");
 
     /** Files that several jars have, and nobody reads at run time. */
-    private static final Pattern TEXTS =
-            Pattern.compile("META-INF/(license/.+|[^/]*(LICENSE|NOTICE)[^/]*)|[^/]+\\.proto");
+    private static final Pattern TEXTS = Pattern.compile("META-INF/(license/.+|[^/]*(LICENSE|NOTICE)[^/]*)|.+\\.proto");
 
     private MergedJar() {}
 
