@@ -27,7 +27,7 @@ public enum RuleSet {
     private static final double[] SCALED_HEADROOMS = {1.04, 1.08, 1.13, 1.2, 1.3, 1.45, 1.7, 1, 0.96, 0.92};
     private static final double[] PEAK_HEADROOMS = {1, 1.1, 1.25, 1.5, 2, 3, 0.9, 0.8};
 
-    /** The fraction of the load in capacity that it is worth to lose all of a small budget. */
+    /** Losing all of a small budget counts as paying for this fraction of the load in capacity. */
     private static final double LOSS_PRICE = 0.1;
 
     private static final double FREE_BUDGET = 0.02;

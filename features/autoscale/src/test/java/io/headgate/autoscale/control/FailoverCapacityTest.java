@@ -53,7 +53,7 @@ class FailoverCapacityTest {
     private Map<String, String> drained = Map.of();
     private String largeWindow = "10m";
 
-    /** What west's actuator reports; null if it applies every decision at once. */
+    /** The status that west's actuator reports; null if it applies every decision at once. */
     private @Nullable ActuationStatus westActuator;
 
     /** The replicas that pass the nodes' health checks, at most. */
