@@ -67,6 +67,7 @@
     <module>features/auth</module>
     <module>features/rollout</module>
     <module>features/steering</module>
+    <module>features/cache</module>
     <module>features/tracing</module>
     <module>features/delivery</module>
     <module>features/kubernetes</module>
@@ -112,6 +113,7 @@
     <guava.version>33.6.0-jre</guava.version>
     <dnsjava.version>3.6.3</dnsjava.version>
     <bucket4j.version>8.21.0</bucket4j.version>
+    <caffeine.version>3.3.0</caffeine.version>
     <maxmind-db.version>4.2.0</maxmind-db.version>
     <acme4j.version>4.0.0</acme4j.version>
     <bouncycastle.version>1.83</bouncycastle.version>
@@ -212,6 +214,7 @@
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-auth</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-rollout</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-steering</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-cache</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-tracing</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-kubernetes</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-certificates</artifactId><version>${project.version}</version></dependency>
@@ -244,6 +247,7 @@
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
       <dependency><groupId>dnsjava</groupId><artifactId>dnsjava</artifactId><version>${dnsjava.version}</version></dependency>
       <dependency><groupId>com.bucket4j</groupId><artifactId>bucket4j_jdk17-core</artifactId><version>${bucket4j.version}</version></dependency>
+      <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>
       <dependency><groupId>com.maxmind.db</groupId><artifactId>maxmind-db</artifactId><version>${maxmind-db.version}</version></dependency>
       <dependency><groupId>org.shredzone.acme4j</groupId><artifactId>acme4j-client</artifactId><version>${acme4j.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>

@@ -35,6 +35,7 @@
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-auth</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-rollout</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-steering</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-cache</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-tracing</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-certificates</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-fleet</artifactId></dependency>

@@ -129,6 +129,13 @@ public interface FilterContext extends RequestDetails {
     /** Records the request's user, for later filters, variables and the access log. */
     void authenticate(AuthenticatedUser user);
 
+    /** Records the part that the response cache has in the request, for variables and logs. */
+    void reportCache(CacheUse use);
+
+    /** Returns null unless the request has reached the cache of this or an earlier route. */
+    @Nullable
+    CacheUse cacheUse();
+
     /** Increments one of the route's counters. It survives reloads for as long as the route keeps its name. */
     void count(Enum<?> counter);
 

@@ -4,6 +4,7 @@ import io.headgate.http.MatchedPath;
 import io.headgate.http.RequestHead;
 import io.headgate.http.RequestPath;
 import io.headgate.proxy.filter.AuthenticatedUser;
+import io.headgate.proxy.filter.CacheUse;
 import io.headgate.proxy.filter.ClientIdentity;
 import io.headgate.proxy.filter.ExchangeListener;
 import io.headgate.proxy.filter.FilterContext;
@@ -432,6 +433,16 @@ public final class FilterChain implements FilterContext {
     @Override
     public void authenticate(AuthenticatedUser user) {
         identity().authenticate(user);
+    }
+
+    @Override
+    public void reportCache(CacheUse use) {
+        identity().reportCache(use);
+    }
+
+    @Override
+    public @Nullable CacheUse cacheUse() {
+        return identity().cacheUse();
     }
 
     @Override

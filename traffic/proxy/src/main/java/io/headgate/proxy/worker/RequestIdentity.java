@@ -2,6 +2,7 @@ package io.headgate.proxy.worker;
 
 import io.headgate.http.RequestHead;
 import io.headgate.proxy.filter.AuthenticatedUser;
+import io.headgate.proxy.filter.CacheUse;
 import io.headgate.proxy.message.TraceContext;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ public final class RequestIdentity {
     private @Nullable String originalTarget;
     private boolean isForErrorPage;
     private @Nullable AuthenticatedUser user;
+    private @Nullable CacheUse cacheUse;
     private @Nullable Attachment lastAttachment;
 
     public RequestIdentity(String protocol, @Nullable TraceContext traceContext) {
@@ -42,6 +44,14 @@ public final class RequestIdentity {
 
     void authenticate(AuthenticatedUser authenticated) {
         user = authenticated;
+    }
+
+    public @Nullable CacheUse cacheUse() {
+        return cacheUse;
+    }
+
+    void reportCache(CacheUse use) {
+        cacheUse = use;
     }
 
     /** Generates the request id, unless it has one. */

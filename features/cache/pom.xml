@@ -1,0 +1,30 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.headgate</groupId>
+    <artifactId>headgate</artifactId>
+    <version>0.4.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>headgate-cache</artifactId>
+  <name>Headgate: response cache</name>
+
+  <dependencies>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-balance</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-base</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-component</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-configuration</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-http</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-libc</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-proxy</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-telemetry</artifactId></dependency>
+    <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-testkit</artifactId><scope>test</scope></dependency>
+  </dependencies>
+</project>
