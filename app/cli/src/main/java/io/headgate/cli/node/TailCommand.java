@@ -88,6 +88,9 @@ public final class TailCommand implements Callable<Integer> {
             description = "Only requests with an attempt at this endpoint.")
     private String endpoint = "";
 
+    @Option(names = "--cache", paramLabel = "LIST", description = "Only these cache statuses, such as miss,bypass.")
+    private List<String> cacheStatuses = new ArrayList<>();
+
     @Option(names = "--node", paramLabel = "NAME", description = "Only this node.")
     private String node = "";
 
@@ -178,6 +181,8 @@ public final class TailCommand implements Callable<Integer> {
                     pool,
                     "endpoint",
                     endpoint,
+                    "cache",
+                    String.join(",", cacheStatuses),
                     "node",
                     node));
         } catch (IllegalArgumentException e) {

@@ -38,6 +38,8 @@ final class TailText {
         line.add(millis(request.durationMillis())).add(request.requestLine());
         field(line, "route", request.route());
         field(line, "endpoint", request.endpoint());
+        field(line, "cache", request.cache());
+        field(line, "cache-detail", request.cacheDetail());
         field(line, "attempts", request.attempts() > 1 ? Integer.toString(request.attempts()) : null);
         request.phaseMillis()
                 .forEach((phase, millis) -> field(line, phase, millis < MIN_PHASE_MILLIS ? null : millis(millis)));

@@ -22,6 +22,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The live requests of the fleet, the same list while it is paused, and one request with its timeline. Stateless. */
@@ -42,6 +44,7 @@ final class TailPage {
             Field.optional("min-duration", "At least", "500ms"),
             Field.optional("pool", "Pool", ""),
             Field.optional("endpoint", "Endpoint", ""),
+            Field.optional("cache", "Cache", "miss,bypass"),
             Field.optional("node", "Node", ""));
 
     private TailPage() {}
@@ -173,7 +176,12 @@ final class TailPage {
     }
 
     private static String destination(TailedRequest request) {
-        return text(request.endpoint()) + (request.attempts() > 1 ? ", " + request.attempts() + " attempts" : "");
+        return Stream.of(
+                        text(request.endpoint()),
+                        request.attempts() > 1 ? request.attempts() + " attempts" : "",
+                        request.cache() == null ? "" : "cache " + request.cache())
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining(", "));
     }
 
     private static Cell status(TailedRequest request) {
@@ -213,7 +221,7 @@ final class TailPage {
         String host = request.host();
         String pool = request.pool();
         String endpoint = request.endpoint();
-        return Cards.facts()
+        Cards facts = Cards.facts()
                 .add("Status", ErrorsPage.status(request.status(), text(request.reason()), ""))
                 .add("Duration", Cell.of(Formats.millis(request.durationMillis())))
                 .add("Completed", Cell.of(Formats.time(request.time())))
@@ -232,6 +240,8 @@ final class TailPage {
                 .add("Request ID", Cell.code(text(request.requestId())))
                 .add("Trace ID", Cell.code(text(request.traceId())))
                 .add("User agent", Cell.of(text(request.userAgent())));
+        String cache = request.cache();
+        return cache == null ? facts : facts.add("Cache", Cell.of(cache).withNote(text(request.cacheDetail())));
     }
 
     private static DataTable<TailedRequest.Step> timeline(TailedRequest request) {

@@ -90,6 +90,7 @@ public final class TailComponent implements NodeComponent {
                         Parameter.optional("min-duration", Form.TEXT, "The shortest duration, such as 500ms."),
                         Parameter.optional("pool", Form.TEXT, "The name of a pool."),
                         Parameter.optional("endpoint", Form.TEXT, "The address of an endpoint that got an attempt."),
+                        Parameter.optional("cache", Form.TEXT, "Cache statuses, such as miss,bypass."),
                         Parameter.optional("node", Form.TEXT, "The name of a node."),
                         limit,
                         Parameter.optional("last", Form.FLAG, "End the tail with this poll.")),

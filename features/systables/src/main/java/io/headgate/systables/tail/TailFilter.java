@@ -3,6 +3,7 @@ package io.headgate.systables.tail;
 import io.headgate.base.AddressText;
 import io.headgate.base.IpNetwork;
 import io.headgate.configuration.yaml.DurationBounds;
+import io.headgate.proxy.filter.CacheOutcome;
 import io.headgate.proxy.message.CidrSet;
 import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.route.ProxySnapshot;
@@ -15,12 +16,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class TailFilter {
     /** The names of the conditions, as query parameters and as options. */
     public static final List<String> NAMES =
-            List.of("host", "route", "status", "client", "min-duration", "pool", "endpoint", "node");
+            List.of("host", "route", "status", "client", "min-duration", "pool", "endpoint", "cache", "node");
 
     private static final Pattern STATUS = Pattern.compile("0|[1-9]([0-9]{2}|xx)");
 
@@ -40,6 +44,7 @@ public final class TailFilter {
     private final long minDurationNanos;
     private final @Nullable String pool;
     private final @Nullable String endpoint;
+    private final @Nullable Set<CacheOutcome> cacheOutcomes;
 
     private TailFilter(Map<String, String> parameters) {
         this.parameters = Collections.unmodifiableMap(parameters);
@@ -51,6 +56,7 @@ public final class TailFilter {
         pool = parameters.get("pool");
         String address = parameters.get("endpoint");
         endpoint = address == null ? null : AddressText.canonical(address);
+        cacheOutcomes = cacheOutcomes(parameters.get("cache"));
     }
 
     /**
@@ -97,6 +103,22 @@ public final class TailFilter {
         } catch (IllegalArgumentException _) {
             throw invalid("client", list, "addresses and networks, such as 192.0.2.7,10.0.0.0/8");
         }
+    }
+
+    private static @Nullable Set<CacheOutcome> cacheOutcomes(@Nullable String list) {
+        if (list == null) {
+            return null;
+        }
+        Set<CacheOutcome> outcomes = EnumSet.noneOf(CacheOutcome.class);
+        try {
+            items(list.toUpperCase(Locale.ROOT)).forEach(item -> outcomes.add(CacheOutcome.valueOf(item)));
+        } catch (IllegalArgumentException _) {
+            String names = Stream.of(CacheOutcome.values())
+                    .map(outcome -> outcome.name().toLowerCase(Locale.ROOT))
+                    .collect(Collectors.joining(", "));
+            throw invalid("cache", list, "any of " + names);
+        }
+        return outcomes;
     }
 
     private static long nanos(String text) {
@@ -166,6 +188,7 @@ public final class TailFilter {
                 && mayMatch(request.route(), request.client())
                 && (host == null || isFor(host, request))
                 && (pool == null || pool.equals(request.pool()))
+                && (cacheOutcomes == null || cacheOutcomes.contains(request.cacheOutcome()))
                 && (endpoint == null || hasTried(endpoint, request));
     }
 

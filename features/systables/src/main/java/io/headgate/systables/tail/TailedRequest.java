@@ -1,6 +1,7 @@
 package io.headgate.systables.tail;
 
 import io.headgate.base.AddressText;
+import io.headgate.proxy.filter.CacheOutcome;
 import io.headgate.proxy.route.Route;
 import io.headgate.proxy.trace.RequestTrace;
 import java.net.InetAddress;
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param status 0 if the request ended without a response
  * @param reason the code of a response or failure that Headgate caused, as in the access log
  * @param detail its cause in words
+ * @param cache the cache status, if the request has reached a response cache
+ * @param cacheDetail the code of the reason for a bypass, or for which the response was not stored
  * @param phaseMillis the time in each phase that occurred, in the order of their first steps
  */
 public record TailedRequest(
@@ -42,6 +45,8 @@ public record TailedRequest(
         int status,
         @Nullable String reason,
         @Nullable String detail,
+        @Nullable String cache,
+        @Nullable String cacheDetail,
         @Nullable String user,
         @Nullable String userAgent,
         @Nullable String requestId,
@@ -63,6 +68,7 @@ public record TailedRequest(
     static TailedRequest of(String node, RequestTrace trace) {
         Route route = trace.route();
         String query = trace.query();
+        CacheOutcome cache = trace.cacheOutcome();
         var timeline = new RequestTimeline(trace);
         return new TailedRequest(
                 Instant.EPOCH
@@ -82,6 +88,8 @@ public record TailedRequest(
                 trace.status(),
                 trace.reason(),
                 shortenedOrNull(trace.detail()),
+                cache == null ? null : cache.name(),
+                trace.cacheDetail(),
                 shortenedOrNull(trace.user()),
                 trace.userAgent(),
                 trace.requestId(),

@@ -47,6 +47,8 @@ class TailSessionTest {
                         null,
                         null,
                         null,
+                        null,
+                        null,
                         0,
                         0,
                         millis,

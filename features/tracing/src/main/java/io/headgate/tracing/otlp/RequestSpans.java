@@ -28,6 +28,7 @@ import static io.headgate.tracing.otlp.SpanAttribute.URL;
 import static io.headgate.tracing.otlp.SpanAttribute.USER_AGENT;
 
 import io.headgate.base.AddressText;
+import io.headgate.proxy.filter.CacheOutcome;
 import io.headgate.proxy.resolve.EndpointDestination;
 import io.headgate.proxy.route.Route;
 import io.headgate.proxy.route.RouteTracing;
@@ -127,6 +128,11 @@ final class RequestSpans {
         span.put(REQUEST_ID, request.requestId());
         span.put(REASON, request.reason());
         span.put(DETAIL, request.detail());
+        CacheOutcome cache = request.cacheOutcome();
+        if (cache != null) {
+            span.put(SpanAttribute.CACHE_STATUS, cache.name());
+            span.put(SpanAttribute.CACHE_DETAIL, request.cacheDetail());
+        }
         if (request.status() != 0) {
             span.put(STATUS, request.status());
         }

@@ -29,6 +29,8 @@ enum SpanAttribute {
     ENDPOINT("headgate.endpoint"),
     REASON("headgate.reason"),
     DETAIL("headgate.detail"),
+    CACHE_STATUS("headgate.cache.status"),
+    CACHE_DETAIL("headgate.cache.detail"),
     REQUEST_ID("headgate.request_id");
 
     private final String key;

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.headgate.http.HeaderId;
 import io.headgate.http.RequestHead;
 import io.headgate.proxy.filter.AuthenticatedUser;
+import io.headgate.proxy.filter.CacheUse;
 import io.headgate.proxy.filter.ClientIdentity;
 import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.RequestOrigin;
@@ -47,6 +48,8 @@ final class JsonLogLine {
     private static final byte[] ROUTE = ascii("\",\"route\":\"");
     private static final byte[] POOL = ascii("\",\"pool\":\"");
     private static final byte[] ENDPOINT = ascii("\",\"endpoint\":\"");
+    private static final byte[] CACHE = ascii("\",\"cache\":\"");
+    private static final byte[] CACHE_DETAIL = ascii("\",\"cache_detail\":\"");
     private static final byte[] REASON = ascii("\",\"reason\":\"");
     private static final byte[] STATUS = ascii("\",\"status\":");
     private static final byte[] TRIES = ascii(",\"tries\":");
@@ -148,6 +151,12 @@ final class JsonLogLine {
         }
         putText(out, POOL, request.pool);
         putText(out, ENDPOINT, request.endpoint);
+        CacheUse cache = request.cacheUse;
+        if (cache != null) {
+            out.put(CACHE);
+            out.put(cache.outcome().name());
+            putText(out, CACHE_DETAIL, cache.detail());
+        }
         putText(out, REASON, request.reason);
         out.put(STATUS);
         out.putDecimal(request.status);

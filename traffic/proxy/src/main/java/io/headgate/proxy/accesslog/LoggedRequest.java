@@ -10,6 +10,7 @@ import io.headgate.http.RequestMethod;
 import io.headgate.http.ResponseHead;
 import io.headgate.proxy.accesslog.AccessLogPlan.HostLogs;
 import io.headgate.proxy.filter.AuthenticatedUser;
+import io.headgate.proxy.filter.CacheUse;
 import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.HeaderEdits.Field;
@@ -70,6 +71,8 @@ public final class LoggedRequest implements LateValues {
             Variable.ROUTE,
             Variable.POOL,
             Variable.ENDPOINT,
+            Variable.CACHE_STATUS,
+            Variable.CACHE_DETAIL,
             Variable.TLS_VERSION,
             Variable.TLS_CIPHER);
 
@@ -113,6 +116,9 @@ public final class LoggedRequest implements LateValues {
     TraceContext trace;
 
     private @Nullable AuthenticatedUser user;
+
+    @Nullable
+    CacheUse cacheUse;
 
     @Nullable
     Route route;
@@ -168,6 +174,7 @@ public final class LoggedRequest implements LateValues {
         givenId = null;
         trace = null;
         user = null;
+        cacheUse = null;
         isHead = false;
         hasId = false;
         endpointStatus = 0;
@@ -280,6 +287,10 @@ public final class LoggedRequest implements LateValues {
 
     public void authenticated(@Nullable AuthenticatedUser authenticated) {
         user = authenticated;
+    }
+
+    public void cached(@Nullable CacheUse use) {
+        cacheUse = use;
     }
 
     public void addRequestBytes(long more) {
@@ -440,6 +451,7 @@ public final class LoggedRequest implements LateValues {
             case ROUTE -> route == null ? null : route.name();
             case POOL -> pool;
             case ENDPOINT -> endpoint;
+            case CACHE_STATUS, CACHE_DETAIL -> LateValues.ofCache(variable, cacheUse);
             case TLS_VERSION -> tls == null ? null : tls.getProtocol();
             case TLS_CIPHER -> tls == null ? null : tls.getCipherSuite();
             default -> null;

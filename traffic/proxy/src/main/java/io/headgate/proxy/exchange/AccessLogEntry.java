@@ -6,6 +6,7 @@ import io.headgate.http.ResponseHead;
 import io.headgate.proxy.accesslog.AccessLogWriter;
 import io.headgate.proxy.accesslog.LoggedRequest;
 import io.headgate.proxy.filter.AuthenticatedUser;
+import io.headgate.proxy.filter.CacheUse;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.message.TraceContext;
@@ -43,9 +44,11 @@ final class AccessLogEntry {
         }
     }
 
-    void user(@Nullable AuthenticatedUser user) {
+    /** Records the findings of the request's filters. */
+    void filtered(@Nullable AuthenticatedUser user, @Nullable CacheUse cacheUse) {
         if (logged != null) {
             logged.authenticated(user);
+            logged.cached(cacheUse);
         }
     }
 

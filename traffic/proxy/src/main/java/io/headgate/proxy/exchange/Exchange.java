@@ -8,6 +8,7 @@ import io.headgate.http.ResponseHead;
 import io.headgate.http.Trailers;
 import io.headgate.proxy.accesslog.AccessLogWriter;
 import io.headgate.proxy.filter.BodyTransformer;
+import io.headgate.proxy.filter.CacheUse;
 import io.headgate.proxy.filter.ExchangeListener;
 import io.headgate.proxy.filter.HttpFilter;
 import io.headgate.proxy.filter.ResponseReplacement;
@@ -450,7 +451,11 @@ public final class Exchange {
     }
 
     private ResponsePhase nextResponsePhase() {
-        return worker.responsePhase().of(forwarder.selector().last(), startNanos);
+        return worker.responsePhase().of(forwarder.selector().last(), startNanos, cacheUse());
+    }
+
+    private @Nullable CacheUse cacheUse() {
+        return filtered == null ? null : filtered.cacheUse();
     }
 
     /** Sends the local response, or follows the redirect, with which the response phase has ended. */
@@ -748,7 +753,7 @@ public final class Exchange {
         AccessLogWriter log = worker.accessLog();
         if (logEntry != null && log != null) {
             if (filtered != null) {
-                logEntry.user(filtered.user());
+                logEntry.filtered(filtered.user(), filtered.cacheUse());
             }
             logEntry.end(log, status, reason, route, forwarder.selector(), nowNanos - startNanos, headLatencyNanos());
         }
@@ -758,6 +763,7 @@ public final class Exchange {
                 status,
                 reason,
                 filtered == null ? null : filtered.user(),
+                cacheUse(),
                 downstream,
                 nowNanos);
         if (transformed != null) {

@@ -7,6 +7,7 @@ import io.headgate.http.RequestMethod;
 import io.headgate.proxy.accesslog.CompletedExchange;
 import io.headgate.proxy.accesslog.ExchangeObserver;
 import io.headgate.proxy.filter.AuthenticatedUser;
+import io.headgate.proxy.filter.CacheUse;
 import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.message.TraceContext;
 import io.headgate.proxy.route.Route;
@@ -151,6 +152,7 @@ final class ExchangeRecord {
             int status,
             @Nullable String sentReason,
             @Nullable AuthenticatedUser user,
+            @Nullable CacheUse cacheUse,
             Downstream downstream,
             long nowNanos) {
         // An error page must not hide the error, whereas a fallback that succeeds has resolved it.
@@ -173,6 +175,9 @@ final class ExchangeRecord {
         if (ended != null) {
             recorder = null;
             ended.forwarded(pool, endpoint);
+            if (cacheUse != null) {
+                ended.cached(cacheUse.outcome(), cacheUse.detail());
+            }
             ended.end(
                     status,
                     reason,

@@ -4,6 +4,7 @@ import io.headgate.http.RequestHead;
 import io.headgate.http.ResponseHead;
 import io.headgate.proxy.exchange.RedirectHeads.Keep;
 import io.headgate.proxy.filter.AuthenticatedUser;
+import io.headgate.proxy.filter.CacheUse;
 import io.headgate.proxy.filter.ExchangeListener;
 import io.headgate.proxy.filter.FilterContext;
 import io.headgate.proxy.filter.FilterResult;
@@ -91,6 +92,11 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
     @Nullable
     AuthenticatedUser user() {
         return identity.user();
+    }
+
+    @Nullable
+    CacheUse cacheUse() {
+        return identity.cacheUse();
     }
 
     boolean hasSource() {

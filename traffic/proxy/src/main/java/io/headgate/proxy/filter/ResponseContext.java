@@ -17,6 +17,10 @@ public interface ResponseContext {
     @Nullable
     String endpoint();
 
+    /** Returns null unless the request has reached a response cache. */
+    @Nullable
+    CacheUse cacheUse();
+
     /** Returns the time since the request's head arrived. */
     long elapsedNanos();
 

@@ -1,6 +1,7 @@
 package io.headgate.proxy.template;
 
 import io.headgate.proxy.filter.AuthenticatedUser;
+import io.headgate.proxy.filter.CacheUse;
 import io.headgate.proxy.filter.ResponseContext;
 import java.util.List;
 import java.util.Objects;
@@ -23,6 +24,14 @@ public interface LateValues {
 
     /** Returns the value of another variable that the request does not have. */
     String other(Variable variable);
+
+    /** Returns the value of a variable of the response cache, or null if it has none. */
+    static @Nullable String ofCache(Variable variable, @Nullable CacheUse use) {
+        if (use == null) {
+            return null;
+        }
+        return variable == Variable.CACHE_STATUS ? use.outcome().name() : use.detail();
+    }
 
     /** Describes a response as it was before the route's edits. Valid as long as {@code response} is. */
     static LateValues of(ResponseContext response, @Nullable AuthenticatedUser user) {
@@ -49,6 +58,8 @@ public interface LateValues {
                 return switch (variable) {
                     case ENDPOINT -> Objects.requireNonNullElse(response.endpoint(), "");
                     case DURATION -> VariableValues.seconds(response.elapsedNanos() / 1_000_000);
+                    case CACHE_STATUS, CACHE_DETAIL ->
+                        Objects.requireNonNullElse(ofCache(variable, response.cacheUse()), "");
                     default -> "";
                 };
             }

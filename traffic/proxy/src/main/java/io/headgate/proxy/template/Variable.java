@@ -56,6 +56,8 @@ public enum Variable {
     RESPONSE_HEADER("response-header.", Phase.RESPONSE),
     ENDPOINT("endpoint", Phase.RESPONSE),
     DURATION("duration", Phase.RESPONSE),
+    CACHE_STATUS("cache.status", Phase.RESPONSE),
+    CACHE_DETAIL("cache.detail", Phase.RESPONSE),
     REQUEST_LINE("request-line", Phase.LOG),
     REQUEST_BYTES("request-bytes", Phase.LOG),
     RESPONSE_BYTES("response-bytes", Phase.LOG),

@@ -8,6 +8,7 @@ import io.headgate.http.RequestHead;
 import io.headgate.http.RequestMethod;
 import io.headgate.proxy.accesslog.CredentialMask;
 import io.headgate.proxy.accesslog.LoggedConnection;
+import io.headgate.proxy.filter.CacheOutcome;
 import io.headgate.proxy.message.TraceContext;
 import io.headgate.proxy.route.Route;
 import java.net.InetSocketAddress;
@@ -70,6 +71,12 @@ public final class RequestTrace {
 
     @Nullable
     String user;
+
+    @Nullable
+    CacheOutcome cacheOutcome;
+
+    @Nullable
+    String cacheDetail;
 
     int status;
     boolean isAborted;
@@ -281,6 +288,16 @@ public final class RequestTrace {
     /** Returns the name of the authenticated user, or null. */
     public @Nullable String user() {
         return user;
+    }
+
+    /** Returns null unless the request has reached a response cache. */
+    public @Nullable CacheOutcome cacheOutcome() {
+        return cacheOutcome;
+    }
+
+    /** Returns the code of the reason for a bypass, or for which the response was not stored; otherwise null. */
+    public @Nullable String cacheDetail() {
+        return cacheDetail;
     }
 
     public long requestBytes() {

@@ -2,6 +2,7 @@ package io.headgate.proxy.trace;
 
 import io.headgate.http.HeaderBlock;
 import io.headgate.http.RequestMethod;
+import io.headgate.proxy.filter.CacheOutcome;
 import io.headgate.proxy.message.TraceContext;
 import io.headgate.proxy.route.Route;
 import io.headgate.proxy.trace.TraceStep.Kind;
@@ -192,6 +193,12 @@ public final class StepRecorder {
     public void forwarded(@Nullable String pool, @Nullable String endpoint) {
         trace.pool = pool;
         trace.endpoint = endpoint;
+    }
+
+    /** Records the part of the response cache, before {@link #end}. */
+    public void cached(CacheOutcome outcome, @Nullable String detail) {
+        trace.cacheOutcome = outcome;
+        trace.cacheDetail = detail;
     }
 
     /** Completes the trace and hands it over. The recorder must not be used afterwards. */

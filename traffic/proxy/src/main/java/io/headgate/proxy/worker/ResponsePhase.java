@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.headgate.http.ResponseHead;
 import io.headgate.proxy.filter.BodyTransformer;
+import io.headgate.proxy.filter.CacheUse;
 import io.headgate.proxy.filter.ExchangeListener;
 import io.headgate.proxy.filter.ResponseContext;
 import io.headgate.proxy.filter.ResponseReplacement;
@@ -25,6 +26,7 @@ public final class ResponsePhase implements ResponseContext {
 
     private Pool.@Nullable Endpoint endpoint;
     private long startNanos;
+    private @Nullable CacheUse cacheUse;
     private int status;
     private long bodyLength;
     private boolean isFromEndpoint;
@@ -41,7 +43,8 @@ public final class ResponsePhase implements ResponseContext {
     private @Nullable ResponseReplacement redirect;
 
     /** Describes the request of the next run: the endpoint of its last attempt, and when its head arrived. */
-    public ResponsePhase of(Pool.@Nullable Endpoint endpoint, long startNanos) {
+    public ResponsePhase of(Pool.@Nullable Endpoint endpoint, long startNanos, @Nullable CacheUse cacheUse) {
+        this.cacheUse = cacheUse;
         this.endpoint = endpoint;
         this.startNanos = startNanos;
         return this;
@@ -136,6 +139,11 @@ public final class ResponsePhase implements ResponseContext {
     @Override
     public @Nullable String endpoint() {
         return endpoint == null ? null : endpoint.label();
+    }
+
+    @Override
+    public @Nullable CacheUse cacheUse() {
+        return cacheUse;
     }
 
     @Override
