@@ -3,6 +3,7 @@ package io.headgate.node;
 import io.headgate.auth.node.AuthComponent;
 import io.headgate.autoscale.Autoscaler;
 import io.headgate.autoscale.node.AutoscalingComponent;
+import io.headgate.cache.node.PurgeComponent;
 import io.headgate.certificates.node.CertificateComponent;
 import io.headgate.component.NodeComponent;
 import io.headgate.component.NodeComponents;
@@ -132,6 +133,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             var limits = components.add(new RateLimitComponent(context, quotas.admin()));
             var delivery = components.add(new DeliveryComponent(context));
             components.add(new StatsComponent(proxy));
+            components.add(new PurgeComponent(context));
             components.add(new CanaryComponent(context, dns::followPromotions));
             steering = components.add(new SteeringComponent(
                     context,
