@@ -146,7 +146,8 @@ public final class RunningNode implements AutoCloseable {
                 written.pools(),
                 written.rollout(),
                 written.canaries(),
-                written.tracing());
+                written.tracing(),
+                written.cache());
         node.apply(configuration, compiler.compile(configuration, revision + 1));
         revision++;
         return configuration;

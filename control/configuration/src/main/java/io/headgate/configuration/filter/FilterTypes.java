@@ -3,6 +3,7 @@ package io.headgate.configuration.filter;
 import io.headgate.configuration.filter.access.AccessFilterType;
 import io.headgate.configuration.filter.auth.AuthFilterType;
 import io.headgate.configuration.filter.buffer.BufferFilterType;
+import io.headgate.configuration.filter.cache.CacheFilterType;
 import io.headgate.configuration.filter.cgi.CgiFilterType;
 import io.headgate.configuration.filter.charset.CharsetFilterType;
 import io.headgate.configuration.filter.compress.CompressionFilterType;
@@ -67,7 +68,10 @@ public final class FilterTypes {
             new NodeFilterType(FilterPosition.STATS, StatsFilterType::rejectAll),
             new ProbeFilterType(),
             new NodeFilterType(FilterPosition.PROBE, ProbeFilterType::discardAll),
-            // After the limits, so that a rejected request wakes no pool.
+            new CacheFilterType(),
+            // After all filters that reject or edit the request, so that they apply to hits too.
+            new NodeFilterType(FilterPosition.CACHE),
+            // After the limits and the cache, so that neither a rejected request nor a hit wakes a pool.
             new NodeFilterType(FilterPosition.SCALING),
             new DerivedFilterType((_, route) -> TemplateFilters.body(route)));
 

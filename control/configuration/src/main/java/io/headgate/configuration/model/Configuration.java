@@ -1,6 +1,7 @@
 package io.headgate.configuration.model;
 
 import io.headgate.configuration.anycast.AnycastConfig;
+import io.headgate.configuration.cache.CacheConfig;
 import io.headgate.configuration.outbound.OutboundProxyConfig;
 import io.headgate.configuration.rollout.CanaryDeclaration;
 import io.headgate.configuration.rollout.RolloutPolicy;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param rollout null if changes apply directly
  * @param canaries those that the routes of {@code hosts} declare
  * @param tracing null if requests are not traced
+ * @param cache null without the top-level key; routes with the key {@code cache} then get {@link CacheConfig#DEFAULT}
  */
 public record Configuration(
         SourcePosition source,
@@ -55,7 +57,8 @@ public record Configuration(
         List<PoolConfig> pools,
         @Nullable RolloutPolicy rollout,
         List<CanaryDeclaration> canaries,
-        @Nullable TracingConfig tracing) {
+        @Nullable TracingConfig tracing,
+        @Nullable CacheConfig cache) {
 
     public static final DurationBounds ANNOUNCE = new DurationBounds(Duration.ZERO, Duration.ofMinutes(10));
     public static final Duration DEFAULT_ANNOUNCE = Duration.ofSeconds(5);
@@ -73,7 +76,7 @@ public record Configuration(
         TUNNEL_DRAIN.check("tunnel-drain", tunnelDrain);
     }
 
-    /** Creates a configuration without anycast addresses, a rollout policy, canaries and tracing. */
+    /** Creates a configuration without anycast addresses, a rollout policy, canaries, tracing and cache sizes. */
     public Configuration(
             SourcePosition source,
             NamedObjects objects,
@@ -107,7 +110,8 @@ public record Configuration(
                 pools,
                 /* rollout= */ null,
                 /* canaries= */ List.of(),
-                /* tracing= */ null);
+                /* tracing= */ null,
+                /* cache= */ null);
     }
 
     /** The named sites; empty means one unnamed site. */
@@ -154,7 +158,8 @@ public record Configuration(
                 filled,
                 rollout,
                 canaries,
-                tracing);
+                tracing,
+                cache);
     }
 
     public Configuration withSites(List<SiteConfig> sites) {
@@ -178,7 +183,8 @@ public record Configuration(
                 pools,
                 rollout,
                 canaries,
-                tracing);
+                tracing,
+                cache);
     }
 
     public Configuration withDns(DnsConfig other) {
@@ -200,7 +206,8 @@ public record Configuration(
                 pools,
                 rollout,
                 canaries,
-                tracing);
+                tracing,
+                cache);
     }
 
     public Configuration withAdmin(AdminConfig other) {
@@ -222,7 +229,8 @@ public record Configuration(
                 pools,
                 rollout,
                 canaries,
-                tracing);
+                tracing,
+                cache);
     }
 
     /** The pool of that name. Linear time. */

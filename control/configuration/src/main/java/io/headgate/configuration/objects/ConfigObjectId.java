@@ -35,6 +35,7 @@ public record ConfigObjectId(String kind, String name) implements Comparable<Con
                             "sql",
                             "access-log",
                             "tracing",
+                            "cache",
                             "announce",
                             "drain",
                             "tunnel-drain",

@@ -6,6 +6,7 @@ import io.headgate.configuration.model.MatchConfig;
 import io.headgate.configuration.model.RouteConfig.FilterReferences;
 import io.headgate.configuration.yaml.DeclaredNames;
 import io.headgate.configuration.yaml.YamlValue;
+import io.headgate.proxy.template.Template.Phase;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,6 +81,11 @@ final class RouteSurroundings implements RouteScope {
     @Override
     public MatchConfig.@Nullable CertificateMatch clientCertificate(YamlValue value) {
         return CertificateMatchReader.read(value);
+    }
+
+    @Override
+    public @Nullable MatchConfig condition(YamlValue value) {
+        return value.object(section -> MatchReader.ofRule(section, Phase.REQUEST));
     }
 
     @Override

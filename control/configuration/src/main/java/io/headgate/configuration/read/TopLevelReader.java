@@ -5,6 +5,7 @@ import io.headgate.configuration.anycast.AnycastConfig;
 import io.headgate.configuration.auth.ConsoleReader;
 import io.headgate.configuration.auth.OidcPathValidator;
 import io.headgate.configuration.auth.PublicIssuerValidator;
+import io.headgate.configuration.cache.CacheConfig;
 import io.headgate.configuration.delivery.read.DeliveryConfigReader;
 import io.headgate.configuration.delivery.read.DeliveryValidator;
 import io.headgate.configuration.filter.auth.AuthValidator;
@@ -106,6 +107,7 @@ public final class TopLevelReader {
         boolean isShared = files.isFromOthers() || files.missing() == ReferencedFiles.Missing.ELSEWHERE;
         var anycast = AnycastConfig.read(top, files.folder(), isShared);
         var tracing = top.has(TracingConfig.KEY) ? TracingReader.read(top, collectors(files)) : null;
+        var cache = top.read(CacheConfig.KEY, value -> value.object(CacheConfig::read));
         var announce = top.duration("announce", Configuration.DEFAULT_ANNOUNCE, Configuration.ANNOUNCE);
         var drain = top.duration("drain", Configuration.DEFAULT_DRAIN, Configuration.DRAIN);
         var tunnelDrain = tunnelDrain(top, drain);
@@ -182,7 +184,8 @@ public final class TopLevelReader {
                 poolConfigs,
                 rollout,
                 canaries(hostNames, poolNames),
-                tracing);
+                tracing,
+                cache);
         if (delivery != null) {
             DeliveryValidator.validate(configuration, delivery, objects.entries(ObjectKind.SUBSCRIPTIONS), hostNames);
         }

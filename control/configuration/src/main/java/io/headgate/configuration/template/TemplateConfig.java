@@ -92,6 +92,15 @@ public record TemplateConfig(String text, Template.@Nullable Kind kind, Map<Stri
     }
 
     /**
+     * Reads the text of a template of the kind {@code TEXT} that is expanded with a routed request.
+     *
+     * @param match the route's conditions, which define the captures; null for a host's default
+     */
+    public static @Nullable Template readRouteText(YamlValue value, @Nullable MatchConfig match) {
+        return compiled(template(value, Template.Kind.TEXT, Phase.REQUEST, Groups.ofRoute(match)));
+    }
+
+    /**
      * Reads either form of a map's value or a replacement. A number or a boolean is taken as it is written.
      *
      * @param groups those of its regular expression

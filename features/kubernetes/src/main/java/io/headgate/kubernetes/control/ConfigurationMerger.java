@@ -128,7 +128,8 @@ final class ConfigurationMerger {
                         cluster.pools().stream().map(BackendPool::config).toList()),
                 base.rollout(),
                 base.canaries(),
-                base.tracing());
+                base.tracing(),
+                base.cache());
     }
 
     private static <T> Set<String> names(List<T> all, Function<T, String> name) {

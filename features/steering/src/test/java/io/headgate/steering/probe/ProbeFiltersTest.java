@@ -197,7 +197,8 @@ class ProbeFiltersTest {
                 before.pools(),
                 before.rollout(),
                 before.canaries(),
-                before.tracing()));
+                before.tracing(),
+                before.cache()));
         assertThat(exchange(get("js.probe.example.com", "/probe.js", ""))).contains(ProbeName.prefix("north"));
     }
 

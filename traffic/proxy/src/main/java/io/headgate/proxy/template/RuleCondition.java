@@ -3,6 +3,7 @@ package io.headgate.proxy.template;
 import io.headgate.http.RequestPath;
 import io.headgate.http.RouteTable;
 import io.headgate.http.TextRegex;
+import io.headgate.proxy.filter.FilterContext;
 import io.headgate.proxy.filter.FilterResult;
 import io.headgate.proxy.message.LocalResponse;
 import java.util.ArrayList;
@@ -56,6 +57,12 @@ public sealed interface RuleCondition {
     record All(List<RuleCondition> parts) implements RuleCondition {}
 
     record Not(RuleCondition part) implements RuleCondition {}
+
+    /** Returns false if the request alone rules the condition out, and true if it holds or cannot be decided. */
+    default boolean mayHold(FilterContext request) {
+        var context = new FilteredContext(request);
+        return reduce(part -> part instanceof OnRequest known ? known.decide(context) : part) != Known.FALSE;
+    }
 
     /** Returns the condition that remains when {@code decide} has replaced those on the request or the response. */
     default RuleCondition reduce(UnaryOperator<RuleCondition> decide) {

@@ -10,5 +10,6 @@ public enum FilterPosition {
     PUBLISH,
     STATS,
     PROBE,
+    CACHE,
     SCALING
 }

@@ -38,6 +38,10 @@ public interface RouteScope {
     /** Reads a condition like {@code match.client-certificate}. */
     MatchConfig.@Nullable CertificateMatch clientCertificate(YamlValue value);
 
+    /** Reads conditions on the request, like the {@code match} of a header rule. */
+    @Nullable
+    MatchConfig condition(YamlValue value);
+
     /** Reads a regular expression, like those of {@code match}. */
     @Nullable
     String regex(YamlValue value);
