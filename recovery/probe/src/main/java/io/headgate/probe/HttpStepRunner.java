@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,9 @@ final class HttpStepRunner {
     /** Whoever has them is the user. */
     private static final Set<String> SECRET_FIELDS = Set.of("authorization", "cookie", "set-cookie");
 
+    /** Any cookie bypasses the response cache, unless the route allows cookies. This one has no other privilege. */
+    private static final String BYPASS_COOKIE = "headgate-check=1";
+
     private static final List<ResponseExpectation> USUAL = List.of(new ResponseExpectation.Status(200, 399));
 
     private final ProbeTrust trust;
@@ -56,9 +60,9 @@ final class HttpStepRunner {
     }
 
     /**
-     * What came of a step.
+     * The result of a step.
      *
-     * @param answer null if there was none
+     * @param answer null if there was none, or only one from the cache
      */
     record Taken(HttpStepResult result, @Nullable Answer answer) {
         String problem() {
@@ -93,9 +97,24 @@ final class HttpStepRunner {
         Request request = request(step, problems);
         var exchange = new PinnedHttpExchange(request, step.timeout());
         Answer answer = null;
+        boolean isCached = false;
         if (problems.isEmpty()) {
             try {
-                answer = exchange.ask(guide.find(request.url()), trust);
+                List<InetSocketAddress> addresses = guide.find(request.url());
+                answer = exchange.ask(addresses, trust);
+                if (isCached(step, answer)) {
+                    // Only GET and HEAD are served from the cache, so the request may be repeated.
+                    request = withBypassCookie(request);
+                    exchange =
+                            new PinnedHttpExchange(request, step.timeout().minusNanos(System.nanoTime() - begunNanos));
+                    answer = null;
+                    answer = exchange.ask(addresses, trust);
+                    isCached = isCached(step, answer);
+                }
+                if (isCached) {
+                    problems.add("the response came from the cache, which proves nothing about the endpoints."
+                            + " Add this client's address to the route's cache.bypass, or request another URL");
+                }
                 cookies.put(request.url(), Map.of("Set-Cookie", answer.values("Set-Cookie")));
                 judge(step, answer, problems);
             } catch (IOException e) {
@@ -113,7 +132,29 @@ final class HttpStepRunner {
                         answer == null ? "" : shown(String.valueOf(answer.status()), answer.fields(), answer.body()),
                         problems.stream().map(this::hidden).toList(),
                         (System.nanoTime() - begunNanos) / 1_000_000),
-                answer);
+                isCached ? null : answer);
+    }
+
+    /** A step that expects a certain {@code Cache-Status} is a check of the cache itself. */
+    private static boolean isCached(HttpStep step, Answer answer) {
+        return CacheStatusHeader.isUnconfirmedHit(answer.values(CacheStatusHeader.NAME))
+                && step.expectations().stream()
+                        .noneMatch(expectation -> expectation instanceof ResponseExpectation.Field(var name, var _)
+                                && name.equalsIgnoreCase(CacheStatusHeader.NAME));
+    }
+
+    private static Request withBypassCookie(Request request) {
+        List<Field> fields = new ArrayList<>();
+        var cookie = new StringJoiner("; ");
+        for (Field field : request.fields()) {
+            if (field.name().equalsIgnoreCase("Cookie")) {
+                cookie.add(field.value());
+            } else {
+                fields.add(field);
+            }
+        }
+        fields.add(new Field("Cookie", cookie.add(BYPASS_COOKIE).toString()));
+        return new Request(request.method(), request.url(), fields, request.body());
     }
 
     private Request request(HttpStep step, List<String> problems) {

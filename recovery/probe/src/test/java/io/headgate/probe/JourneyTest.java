@@ -35,6 +35,37 @@ class JourneyTest {
     }
 
     @Test
+    void aResponseFromTheCacheDoesNotHideAFailingEndpoint() throws Exception {
+        try (var shop = server(request -> request.contains("\r\nCookie: a=b; headgate-check=1\r\n")
+                ? "HTTP/1.1 502 Bad Gateway\r\nContent-Length: 0\r\n\r\n"
+                : ProbeWebServer.ok("stored", "Cache-Status: origin; fwd=miss, headgate; hit; ttl=5"))) {
+            HttpStep step = HttpStep.of("home", "GET", shop.url()).with("Cookie", "a=b");
+
+            assertThat(only(step).problems()).containsExactly("status 502 (expected: 200..399)");
+        }
+    }
+
+    @Test
+    void aStepFailsIfOnlyTheCacheRespondsUnlessItChecksTheCache() throws Exception {
+        try (var shop = server(_ -> ProbeWebServer.ok("stored", "Cache-Status: headgate; hit; ttl=5"))) {
+            HttpStep step = HttpStep.of("home", "GET", shop.url());
+
+            assertThat(only(step).problems()).singleElement().asString().contains("came from the cache");
+            assertThat(only(step.expecting(new ResponseExpectation.Field("cache-status", "hit")))
+                            .problems())
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void aMissAndTheHitOfAnotherCacheAreNotRepeated() throws Exception {
+        try (var shop = server(_ -> ProbeWebServer.ok("new", "Cache-Status: headgate; fwd=uri-miss, cdn; hit"))) {
+            assertThat(only(HttpStep.of("home", "GET", shop.url())).problems()).isEmpty();
+            assertThat(shop.requests).hasSize(1);
+        }
+    }
+
+    @Test
     void aUserLogsInAndBuysWithWhatEarlierAnswersSaid() throws Exception {
         try (var shop = server(request -> {
             if (request.startsWith("POST /login")) {

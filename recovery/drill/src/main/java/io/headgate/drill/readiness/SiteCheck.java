@@ -57,6 +57,8 @@ final class SiteCheck {
     private static final Duration LAST_DAYS = Duration.ofDays(7);
     private static final Pattern DATE = Pattern.compile("(?im)^date: *([^\r\n]+)");
 
+    private static final Pattern AGE = Pattern.compile("(?im)^age: *([0-9]{1,10}) *$");
+
     private final String site;
     private final List<ReadinessFinding> found = new ArrayList<>();
 
@@ -193,12 +195,20 @@ final class SiteCheck {
                         .getBytes(StandardCharsets.US_ASCII));
         InputStream answer = socket.getInputStream();
         var head = new String(answer.readNBytes(MOST_HEAD_BYTES), StandardCharsets.ISO_8859_1);
+        return serverTime(head);
+    }
+
+    /** Returns the time at which a response was sent, by its sender's clock; null if it has no valid date. */
+    static @Nullable Instant serverTime(String head) {
         Matcher date = DATE.matcher(head);
+        // A cached response has the date of its fetch.
+        Matcher age = AGE.matcher(head);
         try {
             return date.find()
                     ? Instant.from(DateTimeFormatter.RFC_1123_DATE_TIME
-                            .withLocale(Locale.ROOT)
-                            .parse(date.group(1).strip()))
+                                    .withLocale(Locale.ROOT)
+                                    .parse(date.group(1).strip()))
+                            .plusSeconds(age.find() ? Long.parseLong(age.group(1)) : 0)
                     : null;
         } catch (DateTimeException _) {
             return null;
