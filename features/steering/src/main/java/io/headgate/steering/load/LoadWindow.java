@@ -12,6 +12,8 @@ import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.model.PoolConfig;
 import io.headgate.configuration.model.RouteConfig;
 import io.headgate.dns.measured.NodeLoadReport;
+import io.headgate.proxy.filter.CacheCounter;
+import io.headgate.proxy.filter.CacheOutcome;
 import io.headgate.proxy.stats.EndpointStats;
 import io.headgate.proxy.stats.ListenerStats;
 import io.headgate.proxy.stats.ProxyStats;
@@ -36,6 +38,9 @@ final class LoadWindow {
 
     private long probes;
     private long throttled;
+    /** The requests that the cache has kept from the endpoints, less the fetches that it has made on its own. */
+    private long absorbed;
+
     private long unsteeredRequests;
     private long requests;
     private long failures;
@@ -55,10 +60,11 @@ final class LoadWindow {
             throttled += host.routes().stream()
                     .mapToLong(route -> now.routeIncrease(earlier, host.id(), route.name(), RouteStats::throttled))
                     .sum();
+            absorbed += absorbed(host);
             if (ProbeConfig.isOn(host)) {
                 probes += responses(host);
             } else if (host.follows() != null || (host.dns() != null && !usesMap)) {
-                unsteeredRequests += responses(host);
+                unsteeredRequests += responses(host) - (countsRequests() ? absorbed(host) : 0);
                 unsteeredPools.addAll(host.pools());
             } else if (usesMap || !hasOwnRoutes) {
                 host.routes().forEach(route -> addRoute(host.id(), route));
@@ -80,17 +86,45 @@ final class LoadWindow {
                 .sum();
     }
 
+    private boolean countsRequests() {
+        return scope.hosts().unit() != CapacityUnit.CONNECTIONS;
+    }
+
+    /** Returns the requests that the cache has served without an attempt of their own. */
+    private static long unforwarded(RouteStats route) {
+        return route.count(CacheOutcome.HIT) + route.count(CacheOutcome.UPDATING);
+    }
+
+    private long backgroundFetches(String host, RouteConfig route) {
+        return now.routeIncrease(earlier, host, route.name(), stats -> stats.count(CacheCounter.BACKGROUND_FETCHES));
+    }
+
+    private long absorbed(HostConfig host) {
+        return host.routes().stream()
+                .mapToLong(route -> now.routeIncrease(earlier, host.id(), route.name(), LoadWindow::unforwarded)
+                        - backgroundFetches(host.id(), route))
+                .sum();
+    }
+
     private void addRoute(String host, RouteConfig route) {
-        long responses = now.routeIncrease(earlier, host, route.name(), LoadWindow::admitted);
+        // Hits would dilute the share of failures and the median latency, which have to describe the endpoints.
+        long hits = now.routeIncrease(earlier, host, route.name(), LoadWindow::unforwarded);
+        long responses = Math.max(0, now.routeIncrease(earlier, host, route.name(), LoadWindow::admitted) - hits);
         requests += responses;
         // The errors of other routes are configured responses, or depend on the writer's site rather than on load.
         if (route.pools().isEmpty() || route.follows() != null) {
             return;
         }
-        failures += now.routeIncrease(earlier, host, route.name(), stats -> stats.responses(5) + stats.readTimeouts());
-        now.addLatencies(earlier, host, route.name(), latencies);
+        failures += now.routeIncrease(
+                earlier,
+                host,
+                route.name(),
+                stats -> stats.responses(5) + stats.readTimeouts() + stats.count(CacheOutcome.STALE));
+        // A request that has waited for the fetch of another one is as slow as the endpoint.
+        long collapsed = now.routeIncrease(earlier, host, route.name(), stats -> stats.count(CacheCounter.COLLAPSED));
+        now.addLatencies(earlier, host, route.name(), Math.max(0, hits - collapsed), latencies);
         limits.addAll(route.limits());
-        divide(responses, route.pools(), route.reachablePools());
+        divide(responses + backgroundFetches(host, route), route.pools(), route.reachablePools());
     }
 
     /** Divides traffic among pools by their attempts, which reflect canaries too; or else equally among the usual. */
@@ -125,9 +159,9 @@ final class LoadWindow {
                 httpRequests += now.listenerIncrease(earlier, listener.name(), ListenerStats::requests);
             }
         }
-        load = Math.max(0, httpRequests - probes - throttled);
+        load = Math.max(0, httpRequests - probes - throttled - (countsRequests() ? absorbed : 0));
         steeredLoad = Math.max(0, load - unsteeredRequests);
-        if (scope.hosts().unit() == CapacityUnit.CONNECTIONS) {
+        if (!countsRequests()) {
             // Connections are not counted by host. Each probe has its own, and the others are divided like requests.
             long ofClients = Math.max(0, httpConnections - probes);
             steeredLoad = steeredConnections + ofClients * (load > 0 ? steeredLoad / load : 1);

@@ -52,12 +52,15 @@ record TrafficCounters(
                 0, counter.applyAsLong(route(host, route)) - counter.applyAsLong(baseline(earlier, host, route)));
     }
 
-    /** Adds the responses of a route since {@code earlier} to a histogram's buckets. */
-    void addLatencies(TrafficCounters earlier, String host, String route, long[] sums) {
+    /** Adds the responses of a route since {@code earlier} to a histogram's buckets, apart from the fastest ones. */
+    void addLatencies(TrafficCounters earlier, String host, String route, long omitted, long[] sums) {
+        long toOmit = omitted;
         long[] now = route(host, route).buckets();
         long[] before = baseline(earlier, host, route).buckets();
         for (int i = 0; i < sums.length; i++) {
-            sums[i] += Math.max(0, now[i] - before[i]);
+            long responses = Math.max(0, now[i] - before[i]);
+            sums[i] += Math.max(0, responses - toOmit);
+            toOmit = Math.max(0, toOmit - responses);
         }
     }
 

@@ -13,6 +13,8 @@ import io.headgate.dns.measured.NodeLoadReport;
 import io.headgate.dns.steering.ProbeLog;
 import io.headgate.dns.steering.SiteStates;
 import io.headgate.dns.wire.DnsName;
+import io.headgate.proxy.filter.CacheCounter;
+import io.headgate.proxy.filter.CacheOutcome;
 import io.headgate.proxy.stats.ProxyStats;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -140,6 +142,44 @@ class LoadMeterTest {
         NodeLoadReport report = report();
         assertThat(List.of(report.load(), report.steeredLoad(), report.requests()))
                 .containsOnly(15.0);
+    }
+
+    private void cache(String host, Enum<?> counter, int count) {
+        stats.route(host + ".example.com", "all").add(counter, count);
+    }
+
+    private void hits(String host, int count) {
+        cache(host, CacheOutcome.HIT, count);
+        stats.listener("web").requests += count;
+        for (int i = 0; i < count; i++) {
+            stats.route(host + ".example.com", "all").finished(200, 50_000);
+        }
+    }
+
+    @Test
+    void cacheHitsAreNoLoadAndHideNeitherFailuresNorLatency() {
+        read(0);
+        count(new Served("shop", "all", 200, 100), new Served("other", "all", 200, 50));
+        cache("shop", CacheOutcome.STALE, 40);
+        cache("shop", CacheCounter.BACKGROUND_FETCHES, 10);
+        hits("shop", 9_000);
+        hits("other", 1_000);
+
+        assertThat(report()).isEqualTo(new NodeLoadReport(16, 11, 1, 10, 4, 0, 17.5));
+    }
+
+    @Test
+    void theConnectionsOfCacheHitsAreLoad() {
+        scope = scope("100");
+        read(0);
+        count(new Served("other", "all", 200, 100));
+        hits("shop", 300);
+        stats.listener("web").accepted = 40;
+
+        NodeLoadReport report = report();
+
+        assertThat(report.load()).isEqualTo(4);
+        assertThat(report.steeredLoad()).isEqualTo(3);
     }
 
     @Test
