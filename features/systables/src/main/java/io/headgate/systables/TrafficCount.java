@@ -21,7 +21,10 @@ public enum TrafficCount {
     REJECTED("Those that Headgate itself has rejected with a 4xx status other than 404, or that the limit has"
             + " rejected."),
     UNANSWERED("Attempts that failed before a response: failed connections, resets and timeouts."),
-    DELAYED("Requests that had to wait in the limit's queue.");
+    DELAYED("Requests that had to wait in the limit's queue."),
+    CACHE_LOOKUPS("Requests that were looked up in the response cache, which excludes those that bypassed it."),
+    CACHE_HITS("Lookups that were served with a stored body."),
+    CACHE_STALE("Hits that were served stale because the endpoints had failed.");
 
     /** The index of the first latency bucket. */
     public static final int FIRST_BUCKET = values().length;

@@ -1,5 +1,8 @@
 package io.headgate.systables;
 
+import static io.headgate.systables.TrafficCount.CACHE_HITS;
+import static io.headgate.systables.TrafficCount.CACHE_LOOKUPS;
+import static io.headgate.systables.TrafficCount.CACHE_STALE;
 import static io.headgate.systables.TrafficCount.CLIENT_ERRORS;
 import static io.headgate.systables.TrafficCount.DELAYED;
 import static io.headgate.systables.TrafficCount.REDIRECTS;
@@ -9,6 +12,7 @@ import static io.headgate.systables.TrafficCount.SERVER_ERRORS;
 import static io.headgate.systables.TrafficCount.SUCCESSES;
 import static io.headgate.systables.TrafficCount.UNANSWERED;
 
+import io.headgate.proxy.filter.CacheOutcome;
 import io.headgate.proxy.stats.AttemptCounts;
 import io.headgate.proxy.stats.EndpointStats;
 import io.headgate.proxy.stats.ProxyStats;
@@ -45,6 +49,9 @@ public final class TrafficSample implements SampleListener {
             long[] counts = add(TrafficKey.route(host, name), route.buckets(), route::responses);
             counts[CLIENT_ERRORS.index()] -= route.rejected();
             counts[REJECTED.index()] = route.rejected();
+            counts[CACHE_LOOKUPS.index()] = route.cached(CacheOutcome::isLookup);
+            counts[CACHE_HITS.index()] = route.cached(CacheOutcome::isHit);
+            counts[CACHE_STALE.index()] = route.count(CacheOutcome.STALE);
         }
     }
 

@@ -2,6 +2,7 @@ package io.headgate.systables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.proxy.filter.CacheOutcome;
 import io.headgate.proxy.stats.EndpointStats;
 import io.headgate.proxy.stats.ProxyStats;
 import io.headgate.proxy.stats.RouteStats;
@@ -135,6 +136,24 @@ class TrafficHistoryTest {
         assertThat(series(TrafficKey.limit("api"), "requests")).containsExactly(9L);
         assertThat(series(TrafficKey.limit("api"), "rejected")).containsExactly(4L);
         assertThat(column("traffic_series", "name")).doesNotContain("idle", "three");
+    }
+
+    @Test
+    void cacheLookupsAreCountedWithoutBypasses() {
+        var stats = new ProxyStats();
+        RouteStats route = stats.route("shop", "a");
+        long count = 1;
+        for (CacheOutcome outcome :
+                List.of(CacheOutcome.HIT, CacheOutcome.STALE, CacheOutcome.MISS, CacheOutcome.BYPASS)) {
+            route.add(outcome, count);
+            count *= 10;
+        }
+        route.finished(200, MILLI);
+        history.record(new TrafficSample(stats, 10 * SECOND), 10_000);
+
+        assertThat(series(TrafficKey.TOTAL, "cache_lookups")).containsExactly(111L);
+        assertThat(series(TrafficKey.host("shop"), "cache_hits")).containsExactly(11L);
+        assertThat(series(TrafficKey.route("shop", "a"), "cache_stale")).containsExactly(10L);
     }
 
     /** Gives each of some routes one response in each interval. */

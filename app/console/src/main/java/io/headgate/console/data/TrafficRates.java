@@ -100,6 +100,11 @@ public final class TrafficRates {
         return percent(REJECTED);
     }
 
+    /** Returns the share of the cache's lookups that were hits; NaN if there were none. */
+    public double hitPercent() {
+        return 100 * rate(TrafficCount.CACHE_HITS) / rate(TrafficCount.CACHE_LOOKUPS);
+    }
+
     public double p50Millis() {
         return latencyMillis(0.5);
     }
@@ -131,9 +136,10 @@ public final class TrafficRates {
         return switch (count) {
             case SERVER_ERRORS, UNANSWERED ->
                 percent >= 50 ? StatusLevel.BAD : percent >= 5 ? StatusLevel.WARNING : StatusLevel.GOOD;
+            case CACHE_STALE -> StatusLevel.WARNING;
             case REJECTED -> percent >= 25 ? StatusLevel.WARNING : StatusLevel.GOOD;
             case CLIENT_ERRORS -> percent >= 50 ? StatusLevel.WARNING : StatusLevel.GOOD;
-            case REQUESTS, SUCCESSES, REDIRECTS, DELAYED -> StatusLevel.GOOD;
+            case REQUESTS, SUCCESSES, REDIRECTS, DELAYED, CACHE_LOOKUPS, CACHE_HITS -> StatusLevel.GOOD;
         };
     }
 
@@ -141,6 +147,10 @@ public final class TrafficRates {
     public StatusLevel level() {
         return requests < MIN_AFFECTED
                 ? StatusLevel.GOOD
-                : level(SERVER_ERRORS).or(level(UNANSWERED)).or(level(REJECTED)).or(level(CLIENT_ERRORS));
+                : level(SERVER_ERRORS)
+                        .or(level(UNANSWERED))
+                        .or(level(REJECTED))
+                        .or(level(CLIENT_ERRORS))
+                        .or(level(TrafficCount.CACHE_STALE));
     }
 }

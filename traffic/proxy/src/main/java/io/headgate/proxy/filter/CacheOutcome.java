@@ -15,5 +15,18 @@ public enum CacheOutcome {
     /** Served from a stale entry, because the endpoints have failed. */
     STALE,
     /** Forwarded without a lookup. */
-    BYPASS
+    BYPASS;
+
+    /** Returns whether the request counts in the denominator of a hit ratio. */
+    public boolean isLookup() {
+        return this != BYPASS;
+    }
+
+    /** Returns whether the client got a stored body, so that the request counts in the numerator of a hit ratio. */
+    public boolean isHit() {
+        return switch (this) {
+            case HIT, REVALIDATED, UPDATING, STALE -> true;
+            case MISS, EXPIRED, BYPASS -> false;
+        };
+    }
 }

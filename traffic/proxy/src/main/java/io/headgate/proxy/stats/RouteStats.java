@@ -1,8 +1,10 @@
 package io.headgate.proxy.stats;
 
+import io.headgate.proxy.filter.CacheOutcome;
 import io.headgate.proxy.filter.RouteCounters;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -155,6 +157,17 @@ public final class RouteStats implements RouteCounters {
     public long count(Enum<?> filterCounter) {
         long[] value = filterCounters.get(filterCounter);
         return value == null ? 0 : value[0];
+    }
+
+    /** Returns the number of requests that have reached the route's cache with one of some outcomes. */
+    public long cached(Predicate<CacheOutcome> outcomes) {
+        long sum = 0;
+        for (var counter : filterCounters.entrySet()) {
+            if (counter.getKey() instanceof CacheOutcome outcome && outcomes.test(outcome)) {
+                sum += counter.getValue()[0];
+            }
+        }
+        return sum;
     }
 
     /** Responses whose status is in {@code hundreds * 100 ..}; {@code hundreds} is 1..5. */
