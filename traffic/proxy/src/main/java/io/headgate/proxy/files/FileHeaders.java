@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.headgate.http.HeadLimits;
 import io.headgate.http.RequestMethod;
 import io.headgate.http.ResponseHead;
+import io.headgate.proxy.message.ByteRange;
 import io.headgate.proxy.message.HttpDate;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;

@@ -37,9 +37,6 @@ final class FileLimits {
     /** Open files, with two descriptors each at most, may number this fraction of the process's descriptor limit. */
     static final int DESCRIPTOR_LIMIT_DIVISOR = 4;
 
-    /** The ranges in one request. Each costs a system call or a seek; a request for more gets the whole file. */
-    static final int RANGES = 32;
-
     /**
      * The memory for the directory listings that are being built, and so the size of the largest. It scales with the
      * heap. An entry takes about 100 bytes and its name.

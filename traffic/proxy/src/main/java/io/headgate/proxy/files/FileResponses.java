@@ -6,6 +6,7 @@ import io.headgate.proxy.filter.BufferedResponse;
 import io.headgate.proxy.filter.FilterContext;
 import io.headgate.proxy.filter.FilterResult;
 import io.headgate.proxy.filter.ResponseSource;
+import io.headgate.proxy.message.ByteRange;
 import io.headgate.proxy.message.LocalResponse;
 import java.util.ArrayList;
 import java.util.HexFormat;

@@ -9,6 +9,7 @@ import io.headgate.proxy.files.OpenFile.PageCache;
 import io.headgate.proxy.filter.ResponseSink;
 import io.headgate.proxy.filter.ResponseSource;
 import io.headgate.proxy.filter.RouteCounters;
+import io.headgate.proxy.message.ByteRange;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;

@@ -6,6 +6,7 @@ import io.headgate.proxy.files.FileLookupResult.Failed;
 import io.headgate.proxy.filter.FilterContext;
 import io.headgate.proxy.filter.ResponseSource;
 import io.headgate.proxy.io.FileDescriptorGuard;
+import io.headgate.proxy.message.ByteRange;
 import java.nio.channels.FileChannel;
 import java.util.List;
 import java.util.concurrent.Semaphore;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.headgate.http.HeaderId;
 import io.headgate.http.RequestHead;
+import io.headgate.proxy.message.HttpDateParser;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 

@@ -3,6 +3,8 @@ package io.headgate.proxy.files;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.proxy.message.ByteRange;
+import io.headgate.proxy.message.HttpDateParser;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -65,8 +67,8 @@ final class FileRequestParsingTest {
 
     @Test
     void theNumberOfRangesIsBounded() {
-        String most = "bytes=0-0" + ",0-0".repeat(FileLimits.RANGES - 1);
-        assertThat(ByteRange.parse(most, 100)).hasSize(FileLimits.RANGES);
+        String most = "bytes=0-0" + ",0-0".repeat(ByteRange.MAX_RANGES - 1);
+        assertThat(ByteRange.parse(most, 100)).hasSize(ByteRange.MAX_RANGES);
         assertThat(ByteRange.parse(most + ",0-0", 100)).isNull();
     }
 

@@ -1,4 +1,4 @@
-package io.headgate.proxy.files;
+package io.headgate.proxy.message;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -6,12 +6,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The bytes {@code from..to - 1} of a file. */
-record ByteRange(long from, long to) {
+/** The bytes {@code from..to - 1} of a body. */
+public record ByteRange(long from, long to) {
+    /** The ranges in one request. Each costs a system call or a seek; a request for more gets the whole body. */
+    public static final int MAX_RANGES = 32;
+
     private static final String UNIT = "bytes=";
     private static final Pattern SPEC = Pattern.compile("([0-9]+)-([0-9]*)|-([0-9]+)");
 
-    long length() {
+    public long length() {
         return to - from;
     }
 
@@ -19,15 +22,15 @@ record ByteRange(long from, long to) {
      * Parses a {@code Range} header (RFC 9110, section 14.1.2).
      *
      * @return the ranges in the order of the request; an empty list if the header is malformed or none is satisfiable;
-     *     null if the whole file is sent instead: for another unit, an empty file, too many ranges, or ranges that add
-     *     up to more than the file
+     *     null if the whole body is sent instead: for another unit, an empty body, too many ranges, or ranges that add
+     *     up to more than the body
      */
-    static @Nullable List<ByteRange> parse(String header, long size) {
+    public static @Nullable List<ByteRange> parse(String header, long size) {
         if (size == 0 || !header.regionMatches(/* ignoreCase= */ true, 0, UNIT, 0, UNIT.length())) {
             return null;
         }
-        String[] specs = header.substring(UNIT.length()).split(",", FileLimits.RANGES + 1);
-        if (specs.length > FileLimits.RANGES) {
+        String[] specs = header.substring(UNIT.length()).split(",", MAX_RANGES + 1);
+        if (specs.length > MAX_RANGES) {
             return null;
         }
         List<ByteRange> ranges = new ArrayList<>(specs.length);
