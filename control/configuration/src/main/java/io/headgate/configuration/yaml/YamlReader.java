@@ -444,7 +444,8 @@ public final class YamlReader {
             return scalar.text();
         }
         if (key instanceof Scalar(var _, var kind, var text, var _)) {
-            if (kind == ScalarKind.TEXT) {
+            // The keys of a cache's ttl are statuses, for which quotes would be a surprise.
+            if (kind == ScalarKind.TEXT || (kind == ScalarKind.INTEGER && "ttl".equals(path.peekLast()))) {
                 return text;
             }
             throw new Stop(

@@ -107,6 +107,11 @@ public final class LookupMap {
         return depth;
     }
 
+    /** Returns the SHA-256, in hexadecimal digits, of the input of this map and of all maps that it uses. */
+    String digest() {
+        return digest;
+    }
+
     /** Returns the variables that a lookup may read, also through other maps. None of them is a map or a group. */
     Set<Reference> inputs() {
         return inputs;

@@ -279,6 +279,18 @@ public final class Template {
                 .toList();
     }
 
+    /** Returns a text that is the same in every process, and differs if the template or one of its maps does. */
+    public String definition() {
+        var out = new StringBuilder(kind.name());
+        for (Reference reference : references()) {
+            LookupMap map = reference.map();
+            if (map != null) {
+                out.append(' ').append(map.digest());
+            }
+        }
+        return out.append(':').append(source()).toString();
+    }
+
     /** Returns the {@link #constant} if there is one, and otherwise the text that was parsed. */
     public String text() {
         return text;
