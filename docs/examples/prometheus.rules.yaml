@@ -63,6 +63,22 @@ groups:
           summary: "Pool {{ $labels.pool }} has too few healthy endpoints and is in panic mode"
           do: "Run headgate status to list the endpoints."
 
+      # The cache hides these failures from clients and from the error ratio.
+      - alert: HeadgateServingStale
+        expr: sum by (job, host, route) (rate(headgate_cache_requests_total{outcome="stale"}[2m])) > 0
+        for: 5m
+        labels: { severity: page }
+        annotations:
+          summary: "Route {{ $labels.route }} of {{ $labels.host }} serves stale responses, because its endpoints fail"
+          do: "Run headgate tail --cache stale --steps for the failed attempts."
+      - alert: HeadgateCacheDiskFailing
+        expr: headgate_cache_disk_failing == 1
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: "The cache of {{ $labels.instance }} cannot use its disk"
+          do: "Run headgate status for the reason."
+
       # The node keeps serving the previous configuration, but cannot restart with the rejected file.
       - alert: HeadgateConfigurationRefused
         expr: headgate_config_refused == 1

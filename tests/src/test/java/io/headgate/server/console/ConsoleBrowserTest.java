@@ -333,6 +333,8 @@ class ConsoleBrowserTest {
                     "revision?number=1",
                     "edit?name=pools/api",
                     "confirm?action=drain-site&site=east",
+                    "cache",
+                    "confirm?action=purge",
                     "limits",
                     "limit?name=logins",
                     "limit?name=parallel",

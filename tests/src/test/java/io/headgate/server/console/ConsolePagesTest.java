@@ -86,6 +86,7 @@ class ConsolePagesTest {
                 "tail",
                 "overview",
                 "traffic",
+                "cache",
                 "steering",
                 "steering?client=10.0.1.7",
                 "configuration",

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class UnusedFeaturesTest {
     /** The subpackage {@code node} has the component and the status columns, which every node needs. */
     private static final Pattern OF_UNUSED_FEATURES = Pattern.compile(
-            "(io[.]headgate[.](certificates|kubernetes|sql|pgwire|delivery|events|console|tracing)(?![.]node[.])"
+            "(io[.]headgate[.](certificates|kubernetes|sql|pgwire|delivery|events|console|tracing|cache)(?![.]node[.])"
                     + "|org[.](shredzone|bouncycastle|apache[.]kafka|commonmark|projectnessie))[.].*");
 
     /** The few types that appear in the signatures of classes that every node has. */

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /** Formats the response of {@code /status} for the terminal: a summary and one table per kind of object. Stateless. */
 public final class StatusText {
@@ -53,6 +54,13 @@ public final class StatusText {
         for (RouteFilterType<?> type : FilterTypes.OF_ROUTES) {
             List<RowCells> rows = FilterRow.summarised(type, status.rows(type.key()));
             section(text, type.key().toUpperCase(Locale.ROOT), TextTable.of(rows));
+        }
+        RowCells cache = status.part("responseCache");
+        if (cache != null) {
+            section(text, "CACHE STORAGE", TextTable.of(List.of(cache)));
+            Stream.of("memoryProblem", "diskProblem")
+                    .filter(cache::has)
+                    .forEach(problem -> line(text, "PROBLEM: " + cache.text(problem)));
         }
         RowCells issuance = status.part("issuance");
         if (issuance != null) {

@@ -44,6 +44,7 @@ final class FleetAttention {
                 fleet.rows().rows("certificates"), fleet.rows().rows("managed_certificates"), now));
         attention.checkControllers();
         attention.checkTasks();
+        attention.items.addAll(CacheAttention.of(fleet));
         attention.items.addAll(TracingAttention.of(fleet));
         return attention.items.stream().sorted(AttentionItem.WORST_FIRST).toList();
     }

@@ -30,6 +30,7 @@ public final class FleetSnapshot implements FleetData {
             "pools",
             "endpoints",
             "routes",
+            "cache",
             "dns_sites",
             "recent_errors",
             TrafficHistoryTables.CURRENT,
@@ -238,6 +239,11 @@ public final class FleetSnapshot implements FleetData {
                         .anyMatch(each -> each instanceof ConcurrencyLimitConfig config
                                 && config.name().equals(limit)
                                 && config.perKey() != null);
+    }
+
+    /** Returns the routes that have a cache, the worst first. */
+    public List<RouteSummary> cachedRoutes() {
+        return routes.stream().filter(RouteSummary::hasCache).toList();
     }
 
     public List<RouteSummary> findRoutes(String query) {

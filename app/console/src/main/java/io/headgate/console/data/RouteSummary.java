@@ -1,6 +1,7 @@
 package io.headgate.console.data;
 
 import io.headgate.configuration.explain.MatchSummary;
+import io.headgate.configuration.filter.cache.CachePolicy;
 import io.headgate.configuration.model.RouteConfig;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,10 @@ public record RouteSummary(
 
     public long responses() {
         return nodes == null ? 0 : nodes.sum("responses");
+    }
+
+    public boolean hasCache() {
+        return config.filter(CachePolicy.class).isPresent();
     }
 
     public StatusLevel level() {

@@ -16,6 +16,8 @@ public enum RunbookSection {
     SUBSCRIBER("a-subscriber-is-down"),
     AUTHENTICATOR("an-authenticator-has-a-problem"),
     TRACING("spans-do-not-reach-the-collector"),
+    STALE_RESPONSES("a-route-serves-stale-responses"),
+    CACHE("the-cache-has-a-problem"),
     TASK("a-background-task-fails"),
     DELIVERY("events-are-not-delivered-or-publishers-get-507"),
     REJECTED("a-configuration-change-has-no-effect"),

@@ -151,6 +151,8 @@ final class ActionPages {
                 addOutcome(view, result, "Changes");
             } else if (EnumSet.of(ConsoleAction.REPLAY, ConsoleAction.RETRY_ALL).contains(action)) {
                 view.add(performInSteps(request, action, parameters));
+            } else if (EnumSet.of(ConsoleAction.PURGE, ConsoleAction.PURGE_ALL).contains(action)) {
+                CachePage.addPurgeResult(view, request.call("POST", action.path, parameters, body(request, action)));
             } else {
                 DataRow result = request.call("POST", action.path, parameters, body(request, action));
                 // The effect of a promotion depends on the rollout's state.
@@ -219,6 +221,8 @@ final class ActionPages {
         return switch (action) {
             case APPLY -> request.parameter("text");
             case BAN, BAN_LISTED, UNBAN -> LimitPages.keyBody(request);
+            case PURGE -> CachePage.purgeBody(request);
+            case PURGE_ALL -> "{\"all\": true}";
             default -> "";
         };
     }

@@ -122,6 +122,22 @@ enum ConsoleAction {
             "All nodes admit the key again.",
             "/v1/limits/unban",
             List.of("key", "limit")),
+    PURGE(
+            "Purge",
+            "Purge cached responses",
+            "No node serves these responses again; the next requests go to the endpoints. Enter one item per line.",
+            "/v1/cache/purge",
+            List.of(),
+            Field.optional("urls", "URLs", "shop.example.com/products/42").as(InputForm.Kind.LINES),
+            Field.optional("prefixes", "URL prefixes", "shop.example.com/images/")
+                    .as(InputForm.Kind.LINES),
+            Field.optional("tags", "Tags", "product-42").as(InputForm.Kind.LINES)),
+    PURGE_ALL(
+            "Purge all",
+            "Purge all cached responses",
+            "All requests go to the endpoints until the caches have filled again, and nothing can be served stale.",
+            "/v1/cache/purge",
+            List.of()),
     SCALE(
             "Set the size",
             "Set the size of %s",
@@ -249,6 +265,7 @@ enum ConsoleAction {
             case FREEZE_MAP, UNFREEZE_MAP, ROLL_BACK_MAP -> Href.to("steering", request.parameter("name"));
             case BAN, BAN_LISTED, UNBAN -> Href.to("limit", request.parameter("limit"));
             case SCALE, RELEASE, RESUME_SCALING -> Href.to("scaling", request.parameter("pool"));
+            case PURGE, PURGE_ALL -> Href.to("cache");
             case RENEW -> Href.to("certificates");
             case PAUSE, RESUME, REPLAY, ACKNOWLEDGE_LOSS, RETRY, RETRY_ALL ->
                 Href.to("subscription", request.parameter("subscription"));

@@ -28,6 +28,7 @@ public enum ConsolePage {
     REQUEST(TRAFFIC, Mode.STATIC, TailPage::request),
     AUTHENTICATOR(TRAFFIC, Mode.LIVE, AuthenticatorPage::render),
     EXPLAIN(TRAFFIC, Mode.STATIC, ExplainPage::render),
+    CACHE(Mode.LIVE, CachePage::render),
     STEERING(Mode.LIVE, SteeringPage::render),
     CONFIGURATION(Mode.LIVE, ConfigurationPages::history),
     OBJECTS(CONFIGURATION, Mode.LIVE, ConfigurationPages::objects),

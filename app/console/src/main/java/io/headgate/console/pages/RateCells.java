@@ -75,6 +75,22 @@ final class RateCells {
                 .add("First byte, p99", latencyFigure(rates));
     }
 
+    /** Returns the key figures of the cache, for a route or for all of them. */
+    static Cards cacheCards(TrafficRates rates) {
+        double stale = rates.rate(TrafficCount.CACHE_STALE);
+        return Cards.figures()
+                .add("Cache lookups", Cell.of(perSecond(rates.rate(TrafficCount.CACHE_LOOKUPS))))
+                .add("Hit ratio", hitRatio(rates).withNote("of the lookups"))
+                .add(
+                        "Served stale",
+                        toned(perSecond(stale), rates.level(TrafficCount.CACHE_STALE))
+                                .withNote("because endpoints failed"));
+    }
+
+    static Cell hitRatio(TrafficRates rates) {
+        return Cell.of(percent(rates.hitPercent()));
+    }
+
     /** Returns the key figures of a limit. */
     static Cards decisionCards(TrafficRates rates) {
         return Cards.figures()

@@ -20,6 +20,7 @@ import io.headgate.systables.TrafficCount;
 import io.headgate.systables.TrafficKey;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
 /** The charts of one object's traffic, with the changes of that time and the nodes that they lack. Stateless. */
@@ -31,6 +32,45 @@ final class TrafficCharts {
 
     /** Returns the charts of a host, a route, a pool, an endpoint, a limit or all routes; empty while they load. */
     static PageBlock of(PageRequest request, TrafficKey key) throws InterruptedException {
+        return of(request, key, charts -> switch (key.kind()) {
+            case "limit" -> ofLimit(charts);
+            case "pool", "endpoint" -> ofAttempts(charts);
+            default -> ofResponses(charts);
+        });
+    }
+
+    /** Like {@link #of}, for a route with a cache. */
+    static PageBlock ofCachedRoute(PageRequest request, TrafficKey key) throws InterruptedException {
+        return of(request, key, charts -> addHitRatio(ofResponses(charts)));
+    }
+
+    /** Returns the charts of all routes' caches. */
+    static PageBlock ofCache(PageRequest request) throws InterruptedException {
+        return of(
+                request,
+                TrafficKey.TOTAL,
+                charts -> addHitRatio(charts)
+                        .add(
+                                "Cache lookups",
+                                "requests/s",
+                                List.of(
+                                        line(
+                                                "Served stale",
+                                                Chart.VERMILION,
+                                                rates -> rates.rate(TrafficCount.CACHE_STALE)),
+                                        line("Hits", Chart.GREEN, rates -> rates.rate(TrafficCount.CACHE_HITS)),
+                                        line(
+                                                "Lookups",
+                                                Chart.SKY_BLUE,
+                                                rates -> rates.rate(TrafficCount.CACHE_LOOKUPS)))));
+    }
+
+    private static TimeCharts<Point> addHitRatio(TimeCharts<Point> charts) {
+        return charts.add("Hit ratio", "% of lookups", List.of(line("Hits", Chart.GREEN, TrafficRates::hitPercent)));
+    }
+
+    private static PageBlock of(PageRequest request, TrafficKey key, Function<TimeCharts<Point>, PageBlock> content)
+            throws InterruptedException {
         TrafficSeries series = request.optional(request.data().traffic(key, TimeRange.of(request.parameter("range"))));
         if (series == null) {
             return () -> "";
@@ -39,11 +79,7 @@ final class TrafficCharts {
                 .marking(marks(request))
                 .listing(ChangeScope.of(request.fleet(), key))
                 .lacking(Point::missing);
-        return switch (key.kind()) {
-            case "limit" -> ofLimit(charts);
-            case "pool", "endpoint" -> ofAttempts(charts);
-            default -> ofResponses(charts);
-        };
+        return content.apply(charts);
     }
 
     /** Returns the changes to mark. Their age is not that of the page, so the frame does not show it. */
@@ -51,7 +87,7 @@ final class TrafficCharts {
         return Objects.requireNonNullElse(request.data().marks().value(), List.of());
     }
 
-    private static PageBlock ofResponses(TimeCharts<Point> charts) {
+    private static TimeCharts<Point> ofResponses(TimeCharts<Point> charts) {
         return charts.add("Request rate", "requests/s", List.of(line("Requests", Chart.SKY_BLUE, TrafficRates::rate)))
                 .add("Errors", "% of responses", errors("Rejected", REJECTED))
                 .addLatency("Latency", latency());

@@ -153,8 +153,9 @@ final class TrafficPages {
                         .add("Timeout", timeouts(route))
                         .add("Responses", Cell.of(route.responses()).withNote(SINCE_START)))
                 .add(RateCells.responseCards(route.traffic()))
+                .add(route.hasCache() ? CachePage.figures(fleet, route) : () -> "")
                 .addUnlessEmpty(ErrorReasons.table(request, fleet, host, name))
-                .add(TrafficCharts.of(request, key))
+                .add(route.hasCache() ? TrafficCharts.ofCachedRoute(request, key) : TrafficCharts.of(request, key))
                 .add(new RouteProtection(request, fleet).tables(route))
                 .addUnlessEmpty(tables.pools(pools(fleet, route.config().pools())))
                 .addUnlessEmpty(tables.responsesByNode(route.nodes(), key));

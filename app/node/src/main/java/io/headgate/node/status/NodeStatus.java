@@ -17,6 +17,7 @@ import static io.headgate.telemetry.StatusColumn.word;
 import io.headgate.admin.CertificateExpiry;
 import io.headgate.auth.node.AuthenticatorRow;
 import io.headgate.autoscale.ScalingStatus;
+import io.headgate.cache.node.CacheRow;
 import io.headgate.certificates.node.IssuanceRow;
 import io.headgate.certificates.node.ManagedCertificateRow;
 import io.headgate.component.StatusRows;
@@ -248,6 +249,10 @@ public record NodeStatus(
                             "Routes of every host, in configuration order.",
                             RouteRow.RELATION,
                             NodeStatus::routes),
+                    reportedPart(
+                            "responseCache",
+                            "Memory and disk of the cache; null if no route has one.",
+                            CacheRow.RELATION),
                     reportedRows("backendCanaries", "Backend canaries, in configuration order.", CanaryRow.RELATION),
                     rows("maps", "Lookup maps, in configuration order.", LookupMapRow.RELATION, LookupMapRow::of),
                     reportedRows("limits", "Rate limits, in configuration order.", RateLimitRow.RELATION),

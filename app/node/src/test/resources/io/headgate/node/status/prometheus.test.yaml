@@ -39,6 +39,20 @@ tests:
           - { labels: '{alertname="HeadgateSiteOverloaded",site="east"}', value: 1 }
           - { labels: '{alertname="HeadgateMeasuredMapStale"}', value: 1 }
 
+  - name: lasting stale responses and a failing cache disk ring, and a brief failure does not
+    interval: 1m
+    input_series:
+      - { series: 'headgate_cache_requests_total{job="headgate",route="down",outcome="stale"}', values: 0+9x20 }
+      - { series: 'headgate_cache_requests_total{job="headgate",route="blip",outcome="stale"}', values: 0x14 9x5 }
+      - { series: 'headgate_cache_requests_total{job="headgate",route="blip",outcome="updating"}', values: 0+9x20 }
+      - { series: 'headgate_cache_disk_failing{job="headgate",instance="a"}', values: 1x20 }
+    promql_expr_test:
+      - expr: count by (alertname, route) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="HeadgateServingStale",route="down"}', value: 1 }
+          - { labels: '{alertname="HeadgateCacheDiskFailing"}', value: 1 }
+
   - name: a missing or differing writer rings, and the moment between a fence and a promotion does not
     interval: 1m
     input_series:

@@ -4,8 +4,7 @@ import java.util.Locale;
 
 /** The reasons why a response is not stored. */
 public enum NotStoredReason {
-    NO_STORE(
-            "The response has no-store or X-Accel-Expires: 0. To store it, list that header in ignore-headers."),
+    NO_STORE("The response has no-store or X-Accel-Expires: 0. To store it, list that header in ignore-headers."),
     PRIVATE("The response is marked private. If it is the same for all clients, list that header in ignore-headers."),
     SET_COOKIE("The response sets a cookie. To store it without the cookie, list set-cookie in ignore-headers."),
     VARY("Vary is * or invalid, has more than 16 names, or names a header that Headgate generates for each client."),
