@@ -2,6 +2,7 @@ package io.headgate.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.cache.node.CacheRow;
 import io.headgate.component.NodeComponent;
 import io.headgate.component.StatusRows;
 import io.headgate.drill.run.ReadinessStatus;
@@ -259,6 +260,9 @@ final class MetricsTest {
                 status.put(AccessLogRow.RELATION, new AccessLogRow(0));
                 status.putAll(AccessLogDestinationRow.RELATION, List.of(new AccessLogDestinationRow("-", 1, 0, null)));
                 status.put(ConsoleRow.RELATION, new ConsoleRow(1, 2));
+                status.put(
+                        CacheRow.RELATION,
+                        new CacheRow(new CacheRow.Memory(1, 2, 3, 4, 5, 6, /* problem= */ null), CacheRow.Disk.NONE));
                 status.put(TailRow.RELATION, new TailRow(1, 2));
                 var backup = new BackupRecord(
                         "a", Instant.EPOCH, Duration.ofHours(1), BackupRecord.DestinationKind.DIRECTORY, null);

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The status of a node's response cache. Every node loads this class, so it refers to no other of the cache. */
 public record CacheRow(Memory memory, Disk disk) {
-    /** @param problem why the budget is smaller than configured */
-    record Memory(
+    /** The memory tier; {@code problem} is why its budget is smaller than configured. */
+    public record Memory(
             long entries,
             long bytes,
             long maxBytes,
@@ -23,13 +23,13 @@ public record CacheRow(Memory memory, Disk disk) {
             long fills,
             @Nullable String problem) {}
 
-    /** @param problem why responses are not written or read */
-    record Disk(
+    /** The disk tier; {@code problem} is why responses are not written or read. */
+    public record Disk(
             long entries,
             long bytes,
             long maxBytes,
             @Nullable String problem) {
-        static final Disk NONE = new Disk(0, 0, 0, /* problem= */ null);
+        public static final Disk NONE = new Disk(0, 0, 0, /* problem= */ null);
     }
 
     public static final Relation<CacheRow> RELATION = Relation.<CacheRow>of("responseCache")
