@@ -71,6 +71,7 @@ tracing:
   opt-in: true
   incoming: continue
   trusted-clients: [10.0.0.0/8]
+cache: { memory: 512MiB, disk: 10GiB, max-entry-size: 32MiB }
 outbound-proxy:
   url: http://squid.corp.example:3128
   user: headgate
@@ -308,6 +309,18 @@ hosts:
         locations: [{ from: "http://app:8080/", to: /app/ }]
         mirror: { pool: api, percent: 10% }
         buffer: { request: true, response: true }
+        cache:
+          ttl: { 200: 10m, 4xx: 1m, any: 5s }
+          max-ttl: 1h
+          stale-while-revalidate: 30s
+          stale-if-error: 1d
+          lock-timeout: 5s
+          ignore-headers: [expires]
+          ignore-query: [utm_*, fbclid]
+          key: "${cookie.currency}"
+          allow-credentials: [cookie]
+          credential-headers: [x-api-key]
+          bypass: [{ query: { preview: { present: true } } }]
         accel-redirect: true
       - name: php
         match: { path: { regex: '.*\.php(/.*)?' } }

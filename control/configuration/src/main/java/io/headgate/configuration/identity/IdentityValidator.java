@@ -1,5 +1,6 @@
 package io.headgate.configuration.identity;
 
+import io.headgate.configuration.template.TemplateConfig;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.model.PoolConfig;
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
 
 /** Checks the uses of client certificates against the hosts' policies. Each {@link Named} is an object as written. */
 public final class IdentityValidator {
-    private static final Set<String> MATCH_KEYS = Set.of("match", "all", "not");
+    private static final Set<String> MATCH_KEYS = Set.of("match", "all", "not", "bypass");
     private static final String FORWARD = "forward-client-certificate";
     private static final String ADVICE = " Add tls.client-auth to the host or to its https listener.";
 
@@ -87,7 +88,7 @@ public final class IdentityValidator {
                     if (isCondition(key, member.name())) {
                         warn(member.value());
                     } else {
-                        warnOfUses(member.value(), member.name());
+                        warnOfUses(member.value(), TemplateConfig.searchedKey(key, member.name()));
                     }
                 });
         }
@@ -111,7 +112,7 @@ public final class IdentityValidator {
         } else if (node instanceof YamlNode.Mapping mapping) {
             for (Map.Entry<String, YamlNode.Member> member : mapping.members().entrySet()) {
                 uses |= isCondition(key, member.getKey())
-                        || usesCertificate(member.getValue().value(), member.getKey());
+                        || usesCertificate(member.getValue().value(), TemplateConfig.searchedKey(key, member.getKey()));
             }
         }
         return uses;

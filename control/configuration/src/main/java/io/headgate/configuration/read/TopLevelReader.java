@@ -1,5 +1,6 @@
 package io.headgate.configuration.read;
 
+import io.headgate.configuration.filter.cache.CacheReview;
 import io.headgate.configuration.accesslog.AccessLogReader;
 import io.headgate.configuration.anycast.AnycastConfig;
 import io.headgate.configuration.auth.ConsoleReader;
@@ -149,6 +150,7 @@ public final class TopLevelReader {
         OidcPathValidator.validate(authenticators, hostNames, hostConfigs);
         PublicIssuerValidator.validate(authenticators, hostNames, hostConfigs);
         TracingReader.review(top, hostNames, hostConfigs, isComplete);
+        CacheReview.review(top, listenerConfigs, hostNames, hostConfigs, isComplete);
         if (!top.has("dns")) {
             warnOfUnansweredHosts(hostNames);
         }

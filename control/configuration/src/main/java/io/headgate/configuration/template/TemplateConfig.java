@@ -137,6 +137,14 @@ public record TemplateConfig(String text, Template.@Nullable Kind kind, Map<Stri
         return compiled(template("${map." + name + "}", value, Template.Kind.TEXT, Phase.REQUEST, Groups.own(Set::of)));
     }
 
+    /**
+     * Returns the key of a mapping's member for checks that search a host's YAML for templates. It is {@code template}
+     * for each member whose value is the text of one.
+     */
+    public static String searchedKey(String parentKey, String key) {
+        return parentKey.equals("cache") && key.equals("key") ? "template" : key;
+    }
+
     private static @Nullable Template compiled(@Nullable TemplateConfig config) {
         return config == null ? null : config.compile();
     }

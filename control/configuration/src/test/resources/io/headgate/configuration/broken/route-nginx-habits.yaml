@@ -27,7 +27,7 @@ hosts:
 pools:
   app: { endpoints: ["10.0.0.1:80"] }
   php: { protocol: fastcgi, health: { command: [no-such-check] }, endpoints: ["10.0.0.1:9000"] }
-#> 4:5 hosts.values.test.root: unknown key. To serve a directory, add a route with files: DIRECTORY (expected: dns, aliases, follows, pools, listeners, tls, access-log, route-order, strict-paths, headers, routes, compress, error-pages, access, cors, max-body, cookies, locations, expires, charset, accel-redirect, auth, mirror, buffer and 3 more)
+#> 4:5 hosts.values.test.root: unknown key. To serve a directory, add a route with files: DIRECTORY (expected: dns, aliases, follows, pools, listeners, tls, access-log, route-order, strict-paths, headers, routes, compress, error-pages, access, cors, max-body, cookies, locations, expires, charset, accel-redirect, auth, mirror, buffer and 4 more)
 #> 6:59 hosts.values.test.routes[0].files.try[0]: $uri (expected: a path that begins with '/', without a query, spaces or unescaped non-ASCII characters)
 #> 6:59 hosts.values.test.routes[0].files.try[0]: warning: $uri looks like an nginx variable, but Headgate takes it literally. Use ${path} in { template: ... }.
 #> 6:65 hosts.values.test.routes[0].files.try[1]: ${path} (expected: a path that begins with '/', without a query, spaces or unescaped non-ASCII characters)
@@ -38,7 +38,7 @@ pools:
 #> 7:63 hosts.values.test.routes[1].files.fallback: =404 is nginx syntax. Write fallback: 404.
 #> 7:83 hosts.values.test.routes[1].compress: gzip is text (expected: true, off, or a mapping such as { encodings: [gzip] })
 #> 8:45 hosts.values.test.routes[2].rewrite: applies only to routes with pool or split, and this route has files. To serve another path, as with nginx's alias, use files.path: { template: "${rest}" }.
-#> 9:32 hosts.values.test.routes[3].root: unknown key. To serve a directory, write files: DIRECTORY (expected: name, match, pool, split, redirect, respond, drop, internal-redirect, files, publish, stats, probe, limits, cost, access-log, follows, tracing, priority, rewrite, timeout, per-try-timeout, tunnel-timeout, retries, headers and 18 more)
+#> 9:32 hosts.values.test.routes[3].root: unknown key. To serve a directory, write files: DIRECTORY (expected: name, match, pool, split, redirect, respond, drop, internal-redirect, files, publish, stats, probe, limits, cost, access-log, follows, tracing, priority, rewrite, timeout, per-try-timeout, tunnel-timeout, retries, headers and 19 more)
 #> 10:52 hosts.values.test.routes[4].redirect.scheme: $scheme (expected: one of http, https)
 #> 10:52 hosts.values.test.routes[4].redirect.scheme: warning: $scheme looks like an nginx variable, but Headgate takes it literally. Write http or https, or remove scheme to keep that of the request.
 #> 10:69 hosts.values.test.routes[4].redirect.prefix: warning: $1 looks like a reference to a capture group, but Headgate takes it literally. For variables, replace prefix with path: { template: "/...${rest}" }.

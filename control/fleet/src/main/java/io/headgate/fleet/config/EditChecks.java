@@ -1,5 +1,7 @@
 package io.headgate.fleet.config;
 
+import io.headgate.configuration.yaml.YamlNode;
+import io.headgate.configuration.cache.CacheConfig;
 import io.headgate.configuration.datastore.DataStoreConfig;
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.model.Configuration;
@@ -107,6 +109,34 @@ final class EditChecks {
         if (isWritten) {
             requireOfAllNodes(repository, NodeCapabilities::readsSpendingForecasts, "spend-budget cannot be set");
         }
+    }
+
+    /**
+     * Checks the objects as they are written, because earlier releases also reject {@code cache: off}.
+     *
+     * @throws ConfigRejectedException if a written object has the key {@code cache}, and a node cannot read it
+     */
+    static void checkCache(
+            ConfigRepository repository, Function<ConfigObjectId, @Nullable Member> next, Set<ConfigObjectId> written) {
+        boolean isWritten = written.contains(new ConfigObjectId(CacheConfig.KEY, ""))
+                || written.stream()
+                        .filter(id -> id.kind().equals("hosts"))
+                        .map(next)
+                        .anyMatch(host -> host != null && hasCacheKey(host.value()));
+        if (isWritten) {
+            requireOfAllNodes(repository, NodeCapabilities::readsCache, "cache cannot be set");
+        }
+    }
+
+    private static boolean hasCacheKey(YamlNode hostOrRoute) {
+        if (!(hostOrRoute instanceof YamlNode.Mapping(var _, var members))) {
+            return false;
+        }
+        Member routes = members.get("routes");
+        return members.containsKey(CacheConfig.KEY)
+                || (routes != null
+                        && routes.value() instanceof YamlNode.Sequence(var _, var items)
+                        && items.stream().anyMatch(EditChecks::hasCacheKey));
     }
 
     /** @throws ConfigRejectedException if a node cannot read carried files */

@@ -53,6 +53,10 @@ record NodeCapabilities(
         return featureLevel != null && featureLevel >= 7;
     }
 
+    boolean readsCache() {
+        return featureLevel != null && featureLevel >= 8;
+    }
+
     boolean readsCarriedFiles() {
         return featureLevel != null && featureLevel >= 3;
     }

@@ -507,6 +507,24 @@ class ConfigEditorTest {
     }
 
     @Test
+    void theCacheIsSharedOnlyWhenEveryNodeReadsItAndCanBeRolledBack() {
+        apply(FRONT);
+        NodeReport old = NodeReport.builder("old", "id").featureLevel(7).build();
+        store.put(old.key(), old.value());
+        String route = "hosts: { a.test: { routes: [{ pool: api, cache: { ttl: { 200: 1m } } }] } }";
+
+        for (String change : List.of("cache: {}", route, "hosts: { a.test: { cache: off, routes: [{ pool: api }] } }")) {
+            assertThatThrownBy(() -> apply(change)).hasMessageContaining("cache cannot be set while nodes run");
+        }
+        assertThat(apply("hosts: { a.test: { routes: [{ pool: api }] } }").after().number()).isEqualTo(2);
+        store.delete(KeyRange.of(old.key()));
+        assertThat(apply(route).after().number()).isEqualTo(3);
+        // This edit reads the stored route, whose status had no quotes.
+        assertThat(apply("cache: { disk: 1GiB }").after().number()).isEqualTo(4);
+        assertThat(ConfigDiff.text(editor.previewRollback(3, 4L, /* force= */ false).diffs())).startsWith("- cache");
+    }
+
+    @Test
     void aBudgetIsSpentOnlyWhenEveryNodeReadsThatForecast() {
         apply(FRONT);
         NodeReport old = NodeReport.builder("old", "id").featureLevel(6).build();

@@ -1,5 +1,6 @@
 package io.headgate.configuration.filter.auth;
 
+import io.headgate.configuration.template.TemplateConfig;
 import io.headgate.configuration.model.AuthenticatorConfig;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.PoolConfig;
@@ -110,7 +111,7 @@ public final class AuthValidator {
             case YamlNode.Scalar _ -> visitor.accept(key, value);
             case YamlNode.Sequence _ -> value.items().forEach(item -> forEachScalar(item, key, visitor));
             case YamlNode.Mapping _ ->
-                value.forEachNamed(member -> forEachScalar(member.value(), member.name(), visitor));
+                value.forEachNamed(member -> forEachScalar(member.value(), TemplateConfig.searchedKey(key, member.name()), visitor));
         }
     }
 
