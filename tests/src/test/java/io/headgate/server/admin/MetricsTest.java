@@ -111,6 +111,7 @@ final class MetricsTest {
               - { name: private, match: { path: /private }, pool: api, auth: sso, follows: orders }
               - { name: orders, match: { path: /orders }, publish: orders }
               - { name: dropped, match: { path: /dropped }, drop: true }
+              - { name: cached, match: { path: /cached }, pool: api, cache: true }
               - { name: stats, match: { path: /stats }, stats: nginx }
               - { name: php, match: { path: /php }, pool: php, cgi: { root: /nonexistent } }
               - { name: next, match: { path: /next }, split: { last: 1, next: 0 }, canary: next }

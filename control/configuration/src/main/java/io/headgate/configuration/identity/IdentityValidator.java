@@ -1,11 +1,11 @@
 package io.headgate.configuration.identity;
 
-import io.headgate.configuration.template.TemplateConfig;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.model.PoolConfig;
 import io.headgate.configuration.model.RouteConfig;
 import io.headgate.configuration.template.DeclaredMaps;
+import io.headgate.configuration.template.TemplateConfig;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.configuration.yaml.YamlNode;

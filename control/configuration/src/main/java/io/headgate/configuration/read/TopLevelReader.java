@@ -1,6 +1,5 @@
 package io.headgate.configuration.read;
 
-import io.headgate.configuration.filter.cache.CacheReview;
 import io.headgate.configuration.accesslog.AccessLogReader;
 import io.headgate.configuration.anycast.AnycastConfig;
 import io.headgate.configuration.auth.ConsoleReader;
@@ -10,6 +9,7 @@ import io.headgate.configuration.cache.CacheConfig;
 import io.headgate.configuration.delivery.read.DeliveryConfigReader;
 import io.headgate.configuration.delivery.read.DeliveryValidator;
 import io.headgate.configuration.filter.auth.AuthValidator;
+import io.headgate.configuration.filter.cache.CacheReview;
 import io.headgate.configuration.identity.IdentityValidator;
 import io.headgate.configuration.limits.LimitUseValidator;
 import io.headgate.configuration.limits.PoolQuotaValidator;

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.headgate.configuration.TestConfigurations;
 import io.headgate.configuration.compile.PersistenceSecretSource;
 import io.headgate.configuration.compile.SnapshotCompiler;
+import io.headgate.configuration.filter.spi.FilterProvider;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.io.IoTransport;
@@ -46,10 +47,12 @@ public final class EchoTestbed implements AutoCloseable {
     private final int plainPort = FreePorts.next();
     private final int securePort = FreePorts.next();
     private final StubBackend app;
+    private final List<FilterProvider> providers;
     private long revision;
     private String plainKeys = "";
 
-    public EchoTestbed() throws IOException {
+    public EchoTestbed(FilterProvider... providers) throws IOException {
+        this.providers = List.of(providers);
         app = StubBackend.start(EchoTestbed::echo);
     }
 
@@ -80,7 +83,7 @@ public final class EchoTestbed implements AutoCloseable {
                 """.formatted(plainPort, plainKeys, securePort, app.port());
         Configuration configuration =
                 TestConfigurations.valid(text + hosts.indent(2) + topLevel).configuration();
-        var compiler = new SnapshotCompiler("", PersistenceSecretSource.lasting(new byte[32]));
+        var compiler = new SnapshotCompiler("", PersistenceSecretSource.lasting(new byte[32]), providers);
         proxy.swap(compiler.compile(configuration, ++revision));
         return configuration;
     }

@@ -39,7 +39,7 @@ hosts:
       - { match: { path: /a }, pool: web, cache: { allow-credentials: [client-certificate] } }
       - { match: { path: /b }, pool: web }
       - pool: web
-#> 7:19 authenticators.sso.forward.path: required key is missing
+#> 2:66 listeners.edge.certificates: warning: no certificate of this listener covers *.shop.example.com. Add a certificate, or set the host's tls or listeners.
 #> 14:61 hosts.shop.example.com.routes[1].cache: warning: every request bypasses the cache, because auth requires a user. To cache for each user, add user to allow-credentials, and ${auth.user} to key.
 #> 16:82 hosts.shop.example.com.routes[3].cache.allow-credentials: warning: all users share the cached responses. If responses differ between users, add ${auth.user} to key.
 #> 21:37 hosts.shop.example.com.routes[4].cache.allow-credentials: warning: all users share the cached responses, although the request header x-name identifies each to the endpoint. If responses differ between users, add ${auth.user} to key.

@@ -1,6 +1,5 @@
 package io.headgate.fleet.config;
 
-import io.headgate.configuration.yaml.YamlNode;
 import io.headgate.configuration.cache.CacheConfig;
 import io.headgate.configuration.datastore.DataStoreConfig;
 import io.headgate.configuration.error.ConfigRejectedException;
@@ -10,6 +9,7 @@ import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.configuration.tracing.TracingConfig;
 import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.configuration.yaml.ProblemCollector;
+import io.headgate.configuration.yaml.YamlNode;
 import io.headgate.configuration.yaml.YamlNode.Member;
 import java.util.List;
 import java.util.Set;

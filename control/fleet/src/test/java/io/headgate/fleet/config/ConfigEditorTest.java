@@ -513,15 +513,21 @@ class ConfigEditorTest {
         store.put(old.key(), old.value());
         String route = "hosts: { a.test: { routes: [{ pool: api, cache: { ttl: { 200: 1m } } }] } }";
 
-        for (String change : List.of("cache: {}", route, "hosts: { a.test: { cache: off, routes: [{ pool: api }] } }")) {
+        for (String change :
+                List.of("cache: {}", route, "hosts: { a.test: { cache: off, routes: [{ pool: api }] } }")) {
             assertThatThrownBy(() -> apply(change)).hasMessageContaining("cache cannot be set while nodes run");
         }
-        assertThat(apply("hosts: { a.test: { routes: [{ pool: api }] } }").after().number()).isEqualTo(2);
+        assertThat(apply("hosts: { a.test: { routes: [{ pool: api }] } }")
+                        .after()
+                        .number())
+                .isEqualTo(2);
         store.delete(KeyRange.of(old.key()));
         assertThat(apply(route).after().number()).isEqualTo(3);
         // This edit reads the stored route, whose status had no quotes.
         assertThat(apply("cache: { disk: 1GiB }").after().number()).isEqualTo(4);
-        assertThat(ConfigDiff.text(editor.previewRollback(3, 4L, /* force= */ false).diffs())).startsWith("- cache");
+        assertThat(ConfigDiff.text(
+                        editor.previewRollback(3, 4L, /* force= */ false).diffs()))
+                .startsWith("- cache");
     }
 
     @Test

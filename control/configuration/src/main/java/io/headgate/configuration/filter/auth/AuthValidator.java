@@ -1,12 +1,12 @@
 package io.headgate.configuration.filter.auth;
 
-import io.headgate.configuration.template.TemplateConfig;
 import io.headgate.configuration.model.AuthenticatorConfig;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.PoolConfig;
 import io.headgate.configuration.model.PoolConfig.Protocol;
 import io.headgate.configuration.model.RouteConfig;
 import io.headgate.configuration.template.DeclaredMaps;
+import io.headgate.configuration.template.TemplateConfig;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.configuration.yaml.YamlNode;
@@ -111,7 +111,8 @@ public final class AuthValidator {
             case YamlNode.Scalar _ -> visitor.accept(key, value);
             case YamlNode.Sequence _ -> value.items().forEach(item -> forEachScalar(item, key, visitor));
             case YamlNode.Mapping _ ->
-                value.forEachNamed(member -> forEachScalar(member.value(), TemplateConfig.searchedKey(key, member.name()), visitor));
+                value.forEachNamed(member ->
+                        forEachScalar(member.value(), TemplateConfig.searchedKey(key, member.name()), visitor));
         }
     }
 
