@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * exit after a minute without work. They are platform threads, because a file operation blocks a virtual thread's
  * carrier. Guarded by {@code this}.
  */
-final class DiskThreads {
+public final class DiskThreads {
     /** One for the process, so that a reload does not give a hung root more threads. */
     static final DiskThreads SHARED =
             new DiskThreads(FileLimits.THREADS, FileLimits.THREADS_PER_ROOT, FileLimits.QUEUE_PER_ROOT);
@@ -45,7 +45,7 @@ final class DiskThreads {
 
     private record Task(Lane lane, Runnable work) {}
 
-    DiskThreads(int maxThreads, int maxThreadsPerRoot, int maxQueuedPerRoot) {
+    public DiskThreads(int maxThreads, int maxThreadsPerRoot, int maxQueuedPerRoot) {
         this.maxThreads = maxThreads;
         this.maxThreadsPerRoot = maxThreadsPerRoot;
         this.maxQueuedPerRoot = maxQueuedPerRoot;
@@ -56,8 +56,8 @@ final class DiskThreads {
         return enqueue(root, work, maxQueuedPerRoot);
     }
 
-    /** Queues {@code work} even if the queue is full. For closing files, whose number has its own limit. */
-    void execute(String root, Runnable work) {
+    /** Queues {@code work} even if the queue is full. For work whose amount has its own limit. */
+    public void execute(String root, Runnable work) {
         enqueue(root, work, Integer.MAX_VALUE);
     }
 
