@@ -17,7 +17,7 @@ final class HttpResponseReader {
     private static final String ACCEPTED = "HTTP/1.1 202 ";
     private static final int CRLF_BYTES = 2;
 
-    private final ByteBuffer buffer = ByteBuffer.allocateDirect(16_384);
+    private final ByteBuffer buffer;
 
     private final boolean expectsGzip;
 
@@ -28,7 +28,8 @@ final class HttpResponseReader {
     private boolean isLast;
 
     /** @param expectsGzip whether responses must be compressed; only then may they be chunked */
-    HttpResponseReader(boolean expectsGzip) {
+    HttpResponseReader(boolean expectsGzip, int bufferBytes) {
+        buffer = ByteBuffer.allocateDirect(bufferBytes);
         this.expectsGzip = expectsGzip;
     }
 

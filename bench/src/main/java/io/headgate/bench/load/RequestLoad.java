@@ -54,6 +54,7 @@ public final class RequestLoad implements SlicedLoad {
     private final SplittableRandom random;
     private LatencySamples latencies = new LatencySamples();
     private boolean reconnectsWhenClosed;
+    private int bufferBytes = 16 << 10;
     private int inFlight;
     private long neverAsked;
     private long failed;
@@ -112,6 +113,16 @@ public final class RequestLoad implements SlicedLoad {
         return new RequestLoad(url, requests, Manner.EAGER, new LoadPacing.Closed(), /* seed= */ 0).with(clients);
     }
 
+    /** Like {@link #eager}, with the next path in each request, and with read buffers for large bodies. */
+    public static RequestLoad browsing(URI url, int clients, Supplier<String> paths) throws IOException {
+        String rest = " HTTP/1.1\r\nHost: " + url.getAuthority() + "\r\n\r\n";
+        Supplier<ByteBuffer> requests =
+                () -> ByteBuffer.wrap(("GET " + paths.get() + rest).getBytes(StandardCharsets.US_ASCII));
+        var load = new RequestLoad(url, requests, Manner.EAGER, new LoadPacing.Closed(), /* seed= */ 0);
+        load.bufferBytes = 256 << 10;
+        return load.with(clients);
+    }
+
     /** Like {@link #eager}, with a body of that size in each request. */
     public static RequestLoad uploading(URI url, int clients, int bodyBytes) throws IOException {
         byte[] head = ("POST " + url.getPath() + " HTTP/1.1\r\nHost: " + url.getAuthority() + "\r\nContent-Length: "
@@ -162,7 +173,7 @@ public final class RequestLoad implements SlicedLoad {
     private RequestLoad with(int count) throws IOException {
         try {
             while (clients.size() < count) {
-                var client = new Client(new HttpResponseReader(/* expectsGzip= */ manner == Manner.GZIP));
+                var client = new Client(new HttpResponseReader(/* expectsGzip= */ manner == Manner.GZIP, bufferBytes));
                 clients.add(client);
                 client.channel.connect(address);
                 client.channel.write(requests.get());

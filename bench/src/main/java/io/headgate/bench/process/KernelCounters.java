@@ -24,12 +24,17 @@ public final class KernelCounters {
 
     /** Resident bytes of processes added up; pages that two of them share count twice. */
     public static long residentBytes(Collection<Long> pids) throws IOException {
-        return statusBytes(pids, "VmRSS:");
+        return fieldBytes(pids, "status", "VmRSS:");
     }
 
     /** The same for the moment of its life at which each had most. */
     public static long greatestResidentBytes(Collection<Long> pids) throws IOException {
-        return statusBytes(pids, "VmHWM:");
+        return fieldBytes(pids, "status", "VmHWM:");
+    }
+
+    /** Returns the sum of the processes' proportional set sizes, in which a shared page is divided among its users. */
+    public static long proportionalBytes(Collection<Long> pids) throws IOException {
+        return fieldBytes(pids, "smaps_rollup", "Pss:");
     }
 
     /** Resets the peak that {@link #greatestResidentBytes} reports to the current value; see proc_pid_clear_refs(5). */
@@ -54,10 +59,10 @@ public final class KernelCounters {
         }
     }
 
-    private static long statusBytes(Collection<Long> pids, String field) throws IOException {
+    private static long fieldBytes(Collection<Long> pids, String file, String field) throws IOException {
         long kibibytes = 0;
         for (long pid : pids) {
-            kibibytes += ofProcess(Path.of("/proc", Long.toString(pid), "status"))
+            kibibytes += ofProcess(Path.of("/proc", Long.toString(pid), file))
                     .lines()
                     .filter(line -> line.startsWith(field))
                     .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))

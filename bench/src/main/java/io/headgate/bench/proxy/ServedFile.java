@@ -1,9 +1,9 @@
 package io.headgate.bench.proxy;
 
+import io.headgate.bench.load.GeneratedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Random;
 
 /** A static file that the subject serves itself. */
 enum ServedFile implements RequestedBody {
@@ -13,8 +13,6 @@ enum ServedFile implements RequestedBody {
     GZIPPED("/gzip/64k.txt", 64 << 10);
 
     static final int GZIP_LEVEL = 5;
-
-    private static final int VOCABULARY = 1_000;
 
     private final String path;
     private final int length;
@@ -40,15 +38,7 @@ enum ServedFile implements RequestedBody {
         return path;
     }
 
-    /** Returns generated words of unequal frequency, so that gzip has as much work as with real text. */
     String content() {
-        var random = new Random(length);
-        var text = new StringBuilder();
-        while (text.length() < length) {
-            int word = (int) Math.pow(VOCABULARY, random.nextDouble());
-            text.append(Integer.toString((word * 0x9E3779B1) >>> (word % 16 + 1), Character.MAX_RADIX))
-                    .append(' ');
-        }
-        return text.substring(0, length);
+        return GeneratedText.of(length);
     }
 }

@@ -20,7 +20,7 @@ final class HttpResponseReaderTest {
                         ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
                 var client = SocketChannel.open(listener.getLocalAddress());
                 var server = listener.accept()) {
-            var reader = new HttpResponseReader(/* expectsGzip= */ true);
+            var reader = new HttpResponseReader(/* expectsGzip= */ true, /* bufferBytes= */ 16_384);
             for (int i = 0; i < response.length(); i++) {
                 server.write(US_ASCII.encode(response.substring(i, i + 1)));
                 assertThat(reader.read(client)).as("after byte %d", i).isEqualTo(i == response.length() - 1);
