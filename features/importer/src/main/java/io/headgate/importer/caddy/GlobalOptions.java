@@ -2,6 +2,7 @@ package io.headgate.importer.caddy;
 
 import io.headgate.configuration.yaml.TextRule;
 import io.headgate.importer.caddy.handler.DirectiveOrder;
+import io.headgate.importer.caddy.handler.SiteTranslator;
 import io.headgate.importer.caddy.request.ClientSource;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
 import io.headgate.importer.caddy.syntax.CaddyValues;
@@ -99,7 +100,7 @@ final class GlobalOptions {
         } else if (name.equals("experimental_http3")) {
             differs(option, "Headgate has no HTTP/3.");
         } else if (name.equals("cache")) {
-            option.unsupported("Headgate has no response cache.");
+            option.unsupported(SiteTranslator.CACHE_ADVICE);
         } else if (name.matches("debug|persist_config")) {
             option.unnecessary("It configures Caddy's own process.");
         } else {

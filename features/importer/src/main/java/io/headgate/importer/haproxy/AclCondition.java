@@ -51,7 +51,7 @@ sealed interface AclCondition {
         }
 
         boolean readsResponse() {
-            return subject == Subject.VARIABLE && name.matches("status|response-header\\..*");
+            return subject == Subject.VARIABLE && name.matches("(cache\\.)?status|response-header\\..*");
         }
     }
 

@@ -203,6 +203,9 @@ record AclReader(
             rule.line().entry().differs("HAProxy has no URL once the response arrives, so that test never holds.");
             return AclCondition.never();
         }
+        if (fetch.equals("srv_id") && method.equals("found") && branch.route().has("pool")) {
+            return branch.cacheLookup().isEmpty() ? AclCondition.always() : CacheActions.IS_HIT.negate();
+        }
         Optional<AclCondition> guard = replacementGuard(fetch, method, patterns);
         if (guard.isPresent()) {
             return guard.get();

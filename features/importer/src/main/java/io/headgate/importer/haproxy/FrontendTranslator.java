@@ -112,6 +112,7 @@ final class FrontendTranslator {
                         .map(group -> new TableLimits.Scope(group.routes(), group.addresses()))
                         .toList());
         finish();
+        actions.caches().writeTo(output.document());
     }
 
     /** Adds a listener, which also serves the frontends on single addresses that it covers. */

@@ -14,7 +14,6 @@ import java.util.stream.Stream;
  * lacks, and those that have no effect where they are.
  */
 final class HaproxyVerdicts {
-    static final String NO_CACHE = "Headgate has no response cache.";
 
     private static final String NO_SECTION = "Headgate has no equivalent of this section.";
 
@@ -110,7 +109,7 @@ final class HaproxyVerdicts {
             differs(
                     "errorfiles?|errorloc\\d*|http-error",
                     "No route uses the page. If Headgate has this error, it sends its own short text."),
-            unsupported("filter cache", NO_CACHE),
+            unnecessary("filter cache", "The rules cache-use and cache-store give the routes their cache."),
             unsupported("lua-.*", "Headgate does not run Lua."),
             unnecessary("stick|appsession", "No request reaches a server of this section."),
             unsupported("rate-limit|max(conn|sess)rate", "Use a limit with a rate."),
@@ -171,12 +170,17 @@ final class HaproxyVerdicts {
                         section,
                         entry -> entry.differs(
                                 "Nodes exchange no stick tables. Give a rate limit scope: global to share it."));
-            case "cache", "mailers", "ring" -> {
-                String advice = section.kind().equals("cache") ? NO_CACHE : NO_SECTION;
+            case "cache" ->
+                whole(section, entry -> {
+                    if (!entry.hasVerdict()) {
+                        entry.unnecessary("No route of the output depends on it.");
+                    }
+                });
+            case "mailers", "ring" -> {
                 boolean isUsed = isNamed(section, file);
                 whole(section, entry -> {
                     if (isUsed) {
-                        entry.unsupported(advice);
+                        entry.unsupported(NO_SECTION);
                     } else {
                         entry.unnecessary("No directive uses this section.");
                     }
@@ -190,13 +194,12 @@ final class HaproxyVerdicts {
         return file.sections().stream().flatMap(section -> section.ownDirectives().stream());
     }
 
-    /** Returns whether a directive refers to a cache, a ring or a list of mailers. */
+    /** Returns whether a directive refers to a ring or a list of mailers. */
     private static boolean isNamed(HaproxySection section, HaproxyFile file) {
         return directives(file)
                 .anyMatch(line -> section.kind().equals("ring")
                         ? line.words().stream().anyMatch(word -> word.endsWith(section.name()))
-                        : line.words().contains(section.name())
-                                && line.words().stream().anyMatch(word -> word.matches("cache.*|mailers")));
+                        : line.words().contains(section.name()) && line.words().contains("mailers"));
     }
 
     /** Returns whether a directive configures something that the file never switches on. */

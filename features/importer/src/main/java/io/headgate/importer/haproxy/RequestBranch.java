@@ -1,6 +1,7 @@
 package io.headgate.importer.haproxy;
 
 import io.headgate.importer.haproxy.AclCondition.Subject;
+import io.headgate.importer.haproxy.CacheActions.CacheLookup;
 import io.headgate.importer.haproxy.syntax.HaproxySection;
 import io.headgate.importer.header.HeaderEditWriter;
 import io.headgate.importer.output.OutputConfig;
@@ -37,6 +38,7 @@ final class RequestBranch {
     private final Set<String> limits = new LinkedHashSet<>();
     private Object accessLog = "off";
     private @Nullable OutputMap tracing;
+    private @Nullable CacheLookup cacheLookup;
     private boolean buffersRequest;
     private BranchFacts facts = new BranchFacts();
     private HeaderRuleEdits requestHeaders = new HeaderRuleEdits();
@@ -76,6 +78,7 @@ final class RequestBranch {
         copy.limits.addAll(limits);
         copy.accessLog = accessLog;
         copy.tracing = tracing;
+        copy.cacheLookup = cacheLookup;
         copy.buffersRequest = buffersRequest;
         copy.path = path;
         copy.rest = rest;
@@ -269,6 +272,14 @@ final class RequestBranch {
         return tracing != null;
     }
 
+    void lookUpIn(CacheLookup lookup) {
+        cacheLookup = lookup;
+    }
+
+    Optional<CacheLookup> cacheLookup() {
+        return Optional.ofNullable(cacheLookup);
+    }
+
     void bufferRequest() {
         buffersRequest = true;
     }
@@ -378,6 +389,9 @@ final class RequestBranch {
         List<HeaderEditWriter.Step> headers = new ArrayList<>();
         if (route.has("pool")) {
             headers.addAll(requestHeaders.steps("request", facts, maps));
+            if (cacheLookup != null && !route.has("cache")) {
+                cacheLookup.rule().differs("Requests whose responses no rule stores do not use the cache.");
+            }
             if (buffersRequest) {
                 route.put("buffer", OutputMap.of("request", true));
             }

@@ -111,7 +111,8 @@ final class RoutePlanner {
         }
         RuleEffect effect = found.get();
         AclCondition written = branch.facts()
-                .simplify(AclCondition.allOf(List.of(AclReader.read(file, branch, rule), effect.requires())));
+                .simplify(AclCondition.allOf(List.of(
+                        CacheActions.forStoredStatus(rule, AclReader.read(file, branch, rule)), effect.requires())));
         if (effect.onlyEditsHeaders() && written.leaves().allMatch(ValueTest.class::isInstance)) {
             editHeaders(rule, effect, written, branch);
             return;

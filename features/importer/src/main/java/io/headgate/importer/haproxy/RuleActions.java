@@ -1,6 +1,7 @@
 package io.headgate.importer.haproxy;
 
 import io.headgate.importer.haproxy.AclCondition.Subject;
+import io.headgate.importer.haproxy.cache.CacheSections;
 import io.headgate.importer.haproxy.syntax.HaproxyDirective;
 import io.headgate.importer.haproxy.syntax.HaproxySection;
 import io.headgate.importer.output.OutputConfig;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -47,6 +49,7 @@ final class RuleActions {
     private final BackendForwarding forwarding;
     private final TableLimits limits;
     private final OtelFilters otelFilters;
+    private final CacheActions caches;
 
     RuleActions(HaproxyFile file, OutputConfig output, LocalReplies replies, BackendForwarding forwarding) {
         this.file = file;
@@ -55,6 +58,11 @@ final class RuleActions {
         this.forwarding = forwarding;
         this.limits = new TableLimits(file, output);
         this.otelFilters = new OtelFilters(file, output);
+        this.caches = new CacheActions(new CacheSections(file.sections("cache")));
+    }
+
+    CacheSections caches() {
+        return caches.sections();
     }
 
     OtelFilters otelFilters() {
@@ -120,8 +128,7 @@ final class RuleActions {
             return Optional.empty();
         }
         if (name.matches("cache-(use|store)")) {
-            entry.unsupported(HaproxyVerdicts.NO_CACHE);
-            return Optional.empty();
+            return caches.effect(rule);
         }
         if (HARMLESS.matcher(name).matches()
                 || (name.equals("set-status") && rule.action().word(1).startsWith("2"))) {
@@ -291,10 +298,21 @@ final class RuleActions {
             entry.unnecessary("No rule follows that it would skip.");
             return Optional.empty();
         }
+        boolean restricts = skipped.stream().anyMatch(ProxyRule::controlsAccess);
+        boolean caches = skipped.stream().anyMatch(each -> each.action().word(0).startsWith("cache-"));
+        BiConsumer<RequestBranch, String> fallback = (taken, reason) -> {
+            if (restricts) {
+                entry.denied(reason);
+            }
+            if (caches) {
+                entry.unsupported("The requests that it may apply to get no cache.");
+                taken.obscure(CacheActions.RULES);
+            }
+        };
         return Optional.of(new RuleEffect(
                 AclCondition.always(),
                 taken -> taken.skipRules(skipped.size()),
-                skipped.stream().anyMatch(ProxyRule::controlsAccess) ? (_, reason) -> entry.denied(reason) : null));
+                restricts || caches ? fallback : null));
     }
 
     private static FetchedSample assigned(Matcher variable, HaproxyDirective action, SampleExpressions samples) {

@@ -72,7 +72,12 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
             case "http_auth_user" -> branch.hasUser() ? FetchedSample.variable(USER) : sample(expression);
             // Unlike a constant, the variable lets listeners share their routes.
             case "dst_port" -> branch.bind().port() == 0 ? sample(expression) : FetchedSample.variable("port");
-            default -> sample(expression);
+            default ->
+                Optional.of(expression)
+                        .filter(_ -> branch.hasOutcome())
+                        .flatMap(text -> CacheActions.hitAsText(text, file.maps()))
+                        .<FetchedSample>map(FetchedSample.Text::new)
+                        .orElseGet(() -> sample(expression));
         });
     }
 
@@ -322,6 +327,10 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
             case "src_port" -> FetchedSample.variable("client-port");
             case "unique-id", "uuid" -> FetchedSample.variable("request-id");
             case "var" -> variable(argument);
+            case "res.cache_hit" ->
+                branch.route().has("pool")
+                        ? new FetchedSample.Flag(CacheActions.IS_HIT)
+                        : FetchedSample.constant(false);
             default -> connectionFetch(bare, argument);
         };
     }

@@ -246,9 +246,10 @@ final class TrafficLogs {
             return Optional.of(ValueTemplate.variable(
                     "response-header." + response.group(1).toLowerCase(Locale.ROOT)));
         }
-        return new SampleExpressions(file, start, line)
-                .sample(expression.replaceFirst(",json(\\(\\w*\\))?$", ""))
-                .template()
+        return CacheActions.hitAsText(expression, file.maps())
+                .or(() -> new SampleExpressions(file, start, line)
+                        .sample(expression.replaceFirst(",json(\\(\\w*\\))?$", ""))
+                        .template())
                 .filter(value -> !value.equals(ValueTemplate.EMPTY));
     }
 

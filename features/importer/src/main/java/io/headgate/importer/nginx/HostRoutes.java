@@ -6,6 +6,7 @@ import io.headgate.importer.match.RequestCondition;
 import io.headgate.importer.match.RequestCondition.PathIs;
 import io.headgate.importer.match.RequestCondition.PathMatches;
 import io.headgate.importer.match.RequestCondition.PathStartsWith;
+import io.headgate.importer.output.HostDefaults;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.UniqueNames;
 import io.headgate.importer.output.ValueTemplate;

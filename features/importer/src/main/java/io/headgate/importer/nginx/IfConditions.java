@@ -108,16 +108,21 @@ final class IfConditions {
                 .stream().anyMatch(part -> matches(subject, part, ignoreCase));
     }
 
+    /** Returns the simplest expression for those texts of a value that nginx takes for true. */
+    static String trueRegex(Lookups lookups, ValueTemplate value) {
+        boolean isFlag = lookups.outcomes(value)
+                .filter(texts -> texts.stream().allMatch(List.of("", "0", "1")::contains))
+                .isPresent();
+        return isFlag ? "1" : TRUE;
+    }
+
     private boolean isTrue(ValueTemplate subject) {
         if (KnownText.of(subject).start().matches("[^0].*")) {
             return true;
         }
         Lookups lookups = request.server.translation.lookups;
         if (lookups.isLookup(subject)) {
-            boolean isFlag = lookups.outcomes(subject)
-                    .filter(texts -> texts.stream().allMatch(List.of("", "0", "1")::contains))
-                    .isPresent();
-            return holds(subject, isFlag ? "1" : TRUE, /* isRegex= */ true);
+            return holds(subject, trueRegex(lookups, subject), /* isRegex= */ true);
         }
         return TextConditions.variable(subject).matches("(header|query)\\..*")
                 ? holds(subject, TRUE, /* isRegex= */ true)

@@ -7,6 +7,7 @@ import io.headgate.importer.match.RequestCondition;
 import io.headgate.importer.match.RequestCondition.MethodIn;
 import io.headgate.importer.nginx.LocationOrder.Candidate;
 import io.headgate.importer.nginx.LocationOrder.Selector;
+import io.headgate.importer.nginx.catalog.DirectiveCatalog;
 import io.headgate.importer.nginx.module.EchoBody;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
@@ -31,6 +32,8 @@ final class LocationTranslator {
     /** Directives that generate the response in a way that Headgate cannot. */
     private static final Pattern OTHER_HANDLERS = Pattern.compile(
             "scgi_pass|memcached_pass|content_by_lua.*|js_content|perl|echo_(?!flush).*|api|upstream_conf|hls|f4f");
+
+    private static final Pattern PURGE = Pattern.compile("\\w+_cache_purge");
 
     /** A URL whose host, or the first label of it, is missing because a variable is empty. */
     private static final Pattern WITHOUT_HOST = Pattern.compile(
@@ -366,6 +369,9 @@ final class LocationTranslator {
                             handler, "Headgate cannot generate this response. Use an endpoint.");
                 });
         Optional<NginxDirective> pass = pass(request.scope).or(() -> pass(location));
+        location.first(PURGE).filter(_ -> pass.isEmpty()).ifPresent(purge -> {
+            throw new UntranslatableException(purge, DirectiveCatalog.PURGE_ADVICE);
+        });
         OutputMap route;
         if (!location.own("stub_status").isEmpty()) {
             location.use("stub_status");

@@ -195,6 +195,22 @@ final class Lookups {
         return part(source, Kind.PART, "arg-" + lowerCase, query, regex, 1);
     }
 
+    /** Returns a value that finds its cookies as nginx does: the first whose name is the same in any case. */
+    ValueTemplate withCookiesInAnyCase(NginxDirective source, ValueTemplate value) {
+        if (variables(value).stream().noneMatch(name -> name.startsWith("cookie."))) {
+            return value;
+        }
+        return substituted(value, "cookies", name -> {
+            if (!name.startsWith("cookie.")) {
+                return null;
+            }
+            String cookie = name.substring("cookie.".length()).toLowerCase(Locale.ROOT);
+            SearchRegex regex =
+                    translation.regex(source, "^(?:.*?[;,] *)??" + WholeRegex.quote(cookie) + " *= *([^;]*)", true);
+            return part(source, Kind.PART, "cookie-" + cookie, ValueTemplate.variable("header.cookie"), regex, 1);
+        });
+    }
+
     /** Returns the path and the query of a value that may have a question mark anywhere. */
     RequestTarget split(NginxDirective source, ValueTemplate target) {
         return new RequestTarget(

@@ -39,6 +39,7 @@ public final class NginxImporter implements Importer {
             if (section.name().equals("http")) {
                 new NginxHosts(translation).translate();
                 translation.logs.hoist();
+                translation.cacheZones.writeTo(output.document());
                 output.tracing().finish();
             } else {
                 new StreamServers(translation).translate();

@@ -2,6 +2,7 @@ package io.headgate.importer.nginx;
 
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
+import io.headgate.importer.output.HostDefaults;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;
 import java.util.ArrayList;

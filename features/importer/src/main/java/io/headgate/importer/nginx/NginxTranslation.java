@@ -1,6 +1,7 @@
 package io.headgate.importer.nginx;
 
 import io.headgate.importer.match.SearchRegex;
+import io.headgate.importer.nginx.cache.CacheZones;
 import io.headgate.importer.nginx.module.TracingModule;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
@@ -28,9 +29,8 @@ final class NginxTranslation {
 
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{?(\\w+)");
 
-    /** Directives whose arguments have no effect on the output. */
-    private static final Pattern CACHING_OR_LOGGING =
-            Pattern.compile("\\w+_(cache\\w*|no_cache)|access_log|log_format");
+    /** Directives whose arguments have an effect on the routes only if some block turns a cache on. */
+    private static final Pattern CACHING = Pattern.compile("\\w+_(cache\\w*|no_cache)");
 
     private static final Set<String> SCRIPT_STEPS = Set.of("if", "set", "rewrite", "return");
 
@@ -39,6 +39,7 @@ final class NginxTranslation {
     final NginxPools pools;
     final NginxLimits limits;
     final NginxLogs logs;
+    final CacheZones cacheZones;
     final TracingModule tracing;
     final NginxAccess access = new NginxAccess();
     final ClearTextRedirects clearTextRedirects = new ClearTextRedirects();
@@ -78,6 +79,7 @@ final class NginxTranslation {
         tracing = TracingModule.of(main, top, prefix, output.tracing());
         pools = new NginxPools(output, top, this::file);
         limits = new NginxLimits(output, top);
+        cacheZones = new CacheZones(top.block());
         lookups = new Lookups(this, output);
         size = (int) top.block().descendants().count();
         top.own("split_clients").forEach(split -> splits.put(variableOf(split), split));
@@ -122,7 +124,9 @@ final class NginxTranslation {
         if (directive.name().equals("access_log")) {
             return directive.option("if").stream();
         }
-        return CACHING_OR_LOGGING.matcher(directive.name()).matches()
+        return directive.name().equals("log_format")
+                        || (directive.isInert()
+                                && CACHING.matcher(directive.name()).matches())
                 ? Stream.empty()
                 : directive.args().stream().skip(directive.name().equals("set") ? 1 : 0);
     }

@@ -193,7 +193,7 @@ final class NginxVariables {
             case "is_args$args", "is_args$query_string" -> RequestTarget.withMark(args);
             case "request" -> expand("$request_method $request_uri $server_protocol");
             case "binary_remote_addr" ->
-                directive.name().matches("limit_\\w+|set") ? client() : PathCaptures.unknown("$" + name);
+                directive.name().matches("limit_\\w+|set|\\w+_cache_key") ? client() : PathCaptures.unknown("$" + name);
             case "otel_trace_id", "opentelemetry_trace_id" -> ofTrace(name, OutputTracing.TRACE_ID);
             case "otel_span_id", "opentelemetry_span_id" -> ofTrace(name, OutputTracing.SPAN_ID);
             case "otel_parent_id" -> ofParent(name, "([0-9a-f]{16})-[0-9a-f]{2}");
@@ -216,12 +216,20 @@ final class NginxVariables {
                         .plus("-01");
             }
             case "ssl_early_data" -> ValueTemplate.EMPTY;
-            case "upstream_cache_status" -> {
-                directive.entry().differs("Headgate has no response cache, so $upstream_cache_status is empty.");
-                yield ValueTemplate.EMPTY;
-            }
+            case "upstream_cache_status" -> cacheStatus(name);
             default -> request == null ? outsideLocation(name) : inLocation(request, name);
         };
+    }
+
+    private ValueTemplate cacheStatus(String name) {
+        if (request == null || SEE_RESPONSE.contains(directive.name())) {
+            return request != null && pass(request).isEmpty()
+                    ? ValueTemplate.EMPTY
+                    : ValueTemplate.variable("cache.status");
+        }
+        return SCRIPT.contains(directive.name())
+                ? ValueTemplate.EMPTY
+                : standIn(name, ValueTemplate.EMPTY, "Only response headers and logs have the cache's status.");
     }
 
     private ValueTemplate ofTrace(String name, ValueTemplate id) {

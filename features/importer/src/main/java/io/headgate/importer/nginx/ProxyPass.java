@@ -142,6 +142,9 @@ final class ProxyPass {
                 || !scope.value("proxy_method", "GET").equals("GET")) {
             throw new UntranslatableException(pass, "Headgate asks an auth service with GET, and without a body.");
         }
+        scope.use("proxy_cache")
+                .filter(cache -> !cache.arg(0).equals("off"))
+                .ifPresent(cache -> cache.entry().differs("The responses of an auth service are not cached."));
         Url url = url();
         OutputMap forward = OutputMap.of("pool", pool(url).name());
         rewrite(url);
@@ -222,6 +225,7 @@ final class ProxyPass {
             headers.addCookies();
         }
         StaticContent.charset(request).ifPresent(charset -> route.put("charset", charset));
+        new RouteCache(request, module).addTo(route);
         buffering();
         timeouts();
         retries(pool);

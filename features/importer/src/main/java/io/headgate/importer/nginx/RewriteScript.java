@@ -284,7 +284,7 @@ final class RewriteScript {
 
     private Optional<Outcome> conditional(NginxDirective test) {
         if (hasNoReader(test)) {
-            test.entry().unnecessary("Only directives for caching or logging read the variables that it sets.");
+            test.entry().unnecessary("Only logs, or the settings of an unused cache, read the variables that it sets.");
             test.children().forEach(NginxDirective::use);
             return Optional.empty();
         } else if (onlySets(test, this::changesNothing)) {

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
@@ -36,6 +37,12 @@ final class ServerVariables {
     /** The locations that read each variable, in the same form. */
     private final Map<String, Set<NginxDirective>> readIn = new HashMap<>();
 
+    /** The variables that the script or the {@code try_files} of each location reads, in the same form. */
+    private final Map<NginxDirective, Set<String>> readByScripts = new HashMap<>();
+
+    /** For each variable, those that the {@code if} blocks which set it test. */
+    private final Map<String, Set<String>> testedForSets = new HashMap<>();
+
     /** The fixed targets of the internal redirects of {@code try_files}, {@code index} and {@code error_page}. */
     private final Set<String> internalTargets = new TreeSet<>();
 
@@ -44,6 +51,7 @@ final class ServerVariables {
 
     private final NginxDirective server;
     private final boolean scriptReadsTarget;
+    private final boolean redirectsInternally;
     private int internalRewrites;
 
     ServerVariables(NginxTranslation translation, NginxScope scope) {
@@ -52,15 +60,23 @@ final class ServerVariables {
         List<String> fixed = new ArrayList<>();
         collect(server, server, fixed);
         destinations = sources(fixed.stream());
-        scriptReadsTarget = scope.own("if").stream()
-                        .anyMatch(test -> IfConditions.words(test).size() == 2)
-                || sources(scope.own("if").stream()
-                                .flatMap(test -> IfConditions.words(test).stream())
-                                .flatMap(NginxVariables::names))
-                        .stream()
-                        .anyMatch(name -> (!sets(name) || name.equals("args"))
-                                && translation.table(name).isEmpty()
-                                && !UNAFFECTED_BY_REWRITES.matcher(name).matches());
+        scriptReadsTarget = scope.own("if").stream().anyMatch(this::readsTarget);
+        redirectsInternally = scope.declaring("error_page", "index", "root").isPresent()
+                || server.descendants()
+                        .anyMatch(directive ->
+                                directive.name().matches("try_files|error_page|index|root|alias|internal"));
+    }
+
+    private boolean readsTarget(NginxDirective test) {
+        List<String> words = IfConditions.words(test);
+        return words.size() == 2 || dependsOnTarget(words.stream().flatMap(NginxVariables::names));
+    }
+
+    private boolean dependsOnTarget(Stream<String> variables) {
+        return sources(variables).stream()
+                .anyMatch(name -> (!sets(name) || name.equals("args"))
+                        && translation.table(name).isEmpty()
+                        && !UNAFFECTED_BY_REWRITES.matcher(name).matches());
     }
 
     private void collect(NginxDirective block, NginxDirective owner, List<String> fixed) {
@@ -72,6 +88,16 @@ final class ServerVariables {
                     .toList();
             read.forEach(
                     name -> readIn.computeIfAbsent(name, _ -> new HashSet<>()).add(owner));
+            if (directive.name().matches("if|set|rewrite|try_files")) {
+                readByScripts.computeIfAbsent(owner, _ -> new HashSet<>()).addAll(read);
+            }
+            if (directive.name().equals("if")) {
+                directive
+                        .children("set")
+                        .forEach(set -> testedForSets
+                                .computeIfAbsent(target(set), _ -> new HashSet<>())
+                                .addAll(read));
+            }
             if (isSet) {
                 sets.computeIfAbsent(target(directive), _ -> new ArrayList<>()).add(directive);
                 setIn.computeIfAbsent(target(directive), _ -> new HashSet<>()).add(owner);
@@ -100,6 +126,11 @@ final class ServerVariables {
 
     /** Returns the variables and their transitive inputs through {@code set} and {@code map}. */
     private Set<String> sources(Stream<String> variables) {
+        return sources(variables, /* withConditions= */ false);
+    }
+
+    /** @param withConditions whether the variables that an {@code if} tests are inputs of those that it sets */
+    private Set<String> sources(Stream<String> variables, boolean withConditions) {
         Queue<String> open = variables.collect(Collectors.toCollection(ArrayDeque::new));
         Set<String> all = new HashSet<>();
         while (!open.isEmpty()) {
@@ -108,6 +139,7 @@ final class ServerVariables {
                 sets.getOrDefault(name, List.of())
                         .forEach(set -> NginxVariables.names(set.arg(1)).forEach(open::add));
                 open.addAll(translation.inputs(name));
+                open.addAll(withConditions ? testedForSets.getOrDefault(name, Set.of()) : Set.of());
             }
         }
         return all;
@@ -161,6 +193,60 @@ final class ServerVariables {
                     && readIn.getOrDefault(variable.getKey(), Set.of()).stream()
                             .anyMatch(reader -> !reader.equals(server) && !setters.contains(reader));
         });
+    }
+
+    /**
+     * Returns a variable in a text, or an input of one, that nginx may have set before an internal redirect to a
+     * location. Headgate's routes do not have that value.
+     */
+    Optional<String> lostInRedirect(NginxScope location, String text) {
+        if (!redirectsInternally) {
+            return Optional.empty();
+        }
+        return sources(NginxVariables.names(text), /* withConditions= */ true).stream()
+                .filter(name -> isSetEarlier(location.block(), name) || isLookedUpEarlier(location.block(), name))
+                .sorted()
+                .findFirst();
+    }
+
+    private boolean isSetEarlier(NginxDirective location, String variable) {
+        return !resets(server, variable)
+                && !resets(location, variable)
+                && setIn.getOrDefault(variable, Set.of()).stream()
+                        .anyMatch(block -> block.equals(server)
+                                ? isSetByTarget(variable)
+                                : !block.equals(location) && mayRedirectToPath(block));
+    }
+
+    /** nginx evaluates a map once, so one that a script has read keeps its value for the old path and query. */
+    private boolean isLookedUpEarlier(NginxDirective location, String variable) {
+        return translation
+                        .table(variable)
+                        .filter(map -> !translation.isVolatile(map))
+                        .isPresent()
+                && dependsOnTarget(Stream.of(variable))
+                && readByScripts.entrySet().stream()
+                        .filter(script -> script.getKey().equals(server)
+                                || (!script.getKey().equals(location) && mayRedirectToPath(script.getKey())))
+                        .anyMatch(script -> sources(script.getValue().stream()).contains(variable));
+    }
+
+    private static boolean resets(NginxDirective block, String variable) {
+        return block.children("set").stream().anyMatch(set -> target(set).equals(variable));
+    }
+
+    /** Whether the server's script may give a variable a value for one path or query, and not for the next. */
+    private boolean isSetByTarget(String variable) {
+        return server.children("if").stream()
+                .filter(test -> resets(test, variable))
+                .anyMatch(this::readsTarget);
+    }
+
+    private static boolean mayRedirectToPath(NginxDirective location) {
+        List<NginxDirective> tryFiles = location.children("try_files");
+        return tryFiles.isEmpty()
+                ? location.children().stream().noneMatch(child -> child.name().endsWith("_pass"))
+                : !tryFiles.getLast().lastArg().startsWith("@");
     }
 
     /**

@@ -20,6 +20,7 @@
  *   <tr><td>variables, map, geo<td>{@code NginxVariables}, {@code MapBlock}, {@code ValueSelection}
  *   <tr><td>allow, deny, authentication<td>{@code NginxAccess}, {@code RealIp}, {@code NginxAuthentication}
  *   <tr><td>the response<td>{@code ProxyPass}, {@code CgiPass}, {@code StaticContent}, {@code ResponseFilters}
+ *   <tr><td>the response cache<td>{@code RouteCache}
  * </table>
  *
  * <p>To translate one more directive, read it in the class of its step, and list it as handled in {@code

@@ -112,14 +112,6 @@ final class NginxContentTest extends NginxImportFixture {
     }
 
     @Test
-    void cacheSettingsMatterOnlyWithACache() throws IOException {
-        String location = "location / { proxy_cache_bypass $http_upgrade; " + PASS + " }";
-        assertThat(reportedInServer(location, Verdict.UNSUPPORTED)).isEmpty();
-        assertThat(reportedInServer("proxy_cache pages; " + location, Verdict.UNSUPPORTED))
-                .hasSize(2);
-    }
-
-    @Test
     void aRegularExpressionForAPrefixRewritesLocations() throws IOException {
         assertThat(output("location / { proxy_redirect ~^/old(/.*)$ /new$1; " + PASS + " }"))
                 .contains("{ from: /old/, to: /new/ }");

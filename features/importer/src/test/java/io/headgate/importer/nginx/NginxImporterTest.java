@@ -163,7 +163,7 @@ final class NginxImporterTest extends NginxImportFixture {
     }
 
     @Test
-    void conditionsThatOnlyControlTheCacheAreUnnecessary() throws IOException {
+    void conditionsThatOnlyControlAnUnusedCacheAreUnnecessary() throws IOException {
         ImportResult result = imported("""
                 if ($remote_user) { set $skip 1; }
                 location / { proxy_no_cache $skip; %s }

@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Translates the directives of one site, as the package's manual describes. Confined to one import. */
 public final class SiteTranslator {
+    public static final String CACHE_ADVICE = "The plugin is not translated. Add the key cache to the routes.";
+
     /** For one host. Each handler that a branch reaches is a step. */
     private static final int MAX_STEPS = 2_000_000;
 
@@ -445,8 +447,7 @@ public final class SiteTranslator {
                 directive.translated();
                 state.useTemplates(directive);
             }
-            case "cache" ->
-                directive.unsupported("Headgate has no response cache. Every request reaches the endpoint.");
+            case "cache" -> directive.unsupported(CACHE_ADVICE);
             default ->
                 throw new NoEquivalentException("Headgate has no equivalent of " + directive.name()
                         + ". If it does not restrict access, remove it and import again.");

@@ -23,6 +23,8 @@ public final class DirectiveCatalog {
         }
     }
 
+    public static final String PURGE_ADVICE = "Requests do not purge Headgate's cache. Use headgate cache purge.";
+
     private static final String UNUSED = "No route of the output depends on it.";
 
     private static final List<Group> GROUPS = List.of(
@@ -53,6 +55,9 @@ public final class DirectiveCatalog {
                     fair check check_http_send check_http_expect_alive consistent_hash echo echo_flush
                     fancyindex_ignore more_set_input_headers more_clear_input_headers check_status
                     vhost_traffic_status_display vhost_traffic_status_display_format add_header_inherit
+                    (proxy|fastcgi|uwsgi)_(no_cache|cache(_(path|key|valid|bypass|use_stale|background_update))?)
+                    (proxy|fastcgi|uwsgi)_cache_(lock(_age|_timeout)?|revalidate|methods|min_uses|max_range_offset)
+                    proxy_cache_convert_head
                     """),
             unnecessary("Headgate manages its own threads, and the service manager its process.", """
                     pid daemon master_process worker_* events use multi_accept accept_mutex* lock_file env
@@ -85,9 +90,9 @@ public final class DirectiveCatalog {
             unnecessary("It concerns only browsers that have no TLS 1.2.", """
                     msie_padding ancient_browser* modern_browser*
                     """),
-            unsupported("Headgate has no response cache. Every request reaches the endpoint.", """
-                    *_cache *_cache_* *_no_cache *_store *_store_access slice srcache_* cache_purge_*
-                    """),
+            unsupported(PURGE_ADVICE, "*_cache_purge cache_purge_*"),
+            unsupported("Headgate caches whole responses, and serves ranges from them.", "slice"),
+            unsupported("Give the route a cache instead.", "*_store *_store_access srcache_*"),
             unsupported("Headgate does not limit bandwidth.", """
                     limit_rate limit_rate_after *_limit_rate proxy_upload_rate proxy_download_rate
                     """),
@@ -143,7 +148,8 @@ public final class DirectiveCatalog {
                     *_send_timeout *_connect_timeout send_timeout *_buffering *_buffer_size *_http_version *_hide_header
                     *_intercept_errors gzip gzip_vary gzip_static gzip_comp_level gzip_min_length sendfile tcp_*
                     log_not_found server_tokens autoindex http2 ssl_certificate ssl_certificate_key ssl_ciphers
-                    ssl_verify_client set_real_ip_from real_ip_* proxy_cache auth_basic_user_file
+                    ssl_verify_client set_real_ip_from real_ip_* auth_basic_user_file
+                    (proxy|fastcgi|uwsgi)_cache(_key)?
                     otel_(trace*|*_name) opentelemetry(_(?!attribute)*)?
                     """), pattern("""
                     add_header *_set_header set return expires proxy_redirect keepalive_timeout *_buffers limit_conn

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * of variables that nothing reads. Stateless.
  */
 public final class InertDirectives {
-    /** A feature that Headgate lacks, with the settings that do nothing until another directive uses it. */
+    /** A feature of nginx, with the settings that do nothing until another directive uses it. */
     private record Feature(Pattern settings, Predicate<NginxDirective> isTurnedOnBy, String reason) {
         Feature(String settings, String switches, String reason) {
             this(pattern(settings), isOn(pattern(switches)), reason);

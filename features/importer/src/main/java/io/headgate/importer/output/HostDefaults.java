@@ -1,6 +1,5 @@
-package io.headgate.importer.nginx;
+package io.headgate.importer.output;
 
-import io.headgate.importer.output.OutputMap;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -12,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Moves what most routes of a host repeat to the host, without changing any response. Confined to one import. */
-final class HostDefaults {
+public final class HostDefaults {
     private static final List<String> FILTERS =
             List.of("compress", "max-body", "error-pages", "charset", "buffer", "locations");
 
@@ -32,7 +31,7 @@ final class HostDefaults {
     }
 
     /** Edits the host and its routes. */
-    static void hoist(OutputMap host, List<OutputMap> routes) {
+    public static void hoist(OutputMap host, List<OutputMap> routes) {
         var defaults = new HostDefaults(host, routes);
         routes.stream()
                 .filter(route -> alwaysFails(route) && route.has("headers"))
@@ -145,7 +144,7 @@ final class HostDefaults {
     }
 
     /** Returns the value that most of the routes have for a key. */
-    static Optional<Object> mostCommon(List<OutputMap> routes, String key) {
+    public static Optional<Object> mostCommon(List<OutputMap> routes, String key) {
         return mostCommon(routes.stream().flatMap(route -> Stream.ofNullable(route.get(key))));
     }
 
