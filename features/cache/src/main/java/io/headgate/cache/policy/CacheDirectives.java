@@ -49,6 +49,7 @@ final class CacheDirectives {
             isValid &= DICTIONARY_MEMBER.matcher(element).matches();
             int parameters = element.indexOf(';');
             String member = parameters < 0 ? element : element.substring(0, parameters);
+            directives.readRestrictions(element.substring(member.length()));
             // A lifetime must be an integer, not a string.
             if (!member.endsWith("=?0") && !member.contains("age=\"")) {
                 directives.read(member.endsWith("=?1") ? member.substring(0, member.length() - 3) : member);
@@ -107,16 +108,14 @@ final class CacheDirectives {
             case "stale-if-error" -> staleIfError = shortest(staleIfError, argument);
             default -> {}
         }
-        if (!hasArgument && nameEnd < element.length()) {
-            readRestrictions(element.substring(nameEnd).toLowerCase(Locale.ROOT));
-        }
-        if (argument.indexOf(';') >= 0 && !element.endsWith("\"")) {
-            readRestrictions(argument.toLowerCase(Locale.ROOT));
+        if (!element.endsWith("\"")) {
+            readRestrictions(element.substring(nameEnd));
         }
     }
 
     /** Finds restrictions that a wrong separator would hide, as in {@code max-age=60; private}. */
-    private void readRestrictions(String rest) {
+    private void readRestrictions(String text) {
+        String rest = text.toLowerCase(Locale.ROOT);
         isPrivate |= rest.contains("private");
         noStore |= rest.contains("no-store");
         noCache |= rest.contains("no-cache");

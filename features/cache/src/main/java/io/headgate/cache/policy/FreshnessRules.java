@@ -70,7 +70,9 @@ final class FreshnessRules {
             HeaderLines headers, long dateMillis, long requestMillis, long responseMillis) {
         long apparentMillis = Math.max(0, responseMillis - dateMillis - 999);
         List<String> ages = headers.elements("age");
-        long ageSeconds = ages.isEmpty() ? -1 : HeaderLines.number(ages.getFirst(), CacheDirectives.MAX_SECONDS);
+        // Parameters are not valid in Age, but ignoring the number before them would extend the lifetime.
+        String age = ages.isEmpty() ? "" : ages.getFirst().split(";", 2)[0];
+        long ageSeconds = HeaderLines.number(age, CacheDirectives.MAX_SECONDS);
         return ageSeconds < 0
                 ? apparentMillis
                 : Math.max(apparentMillis, ageSeconds * 1000 + Math.max(0, responseMillis - requestMillis));
@@ -96,9 +98,8 @@ final class FreshnessRules {
 
     private @Nullable Lifetime unstated(
             int status, CacheDirectives directives, HeaderLines headers, long dateMillis, long ageMillis) {
-        Duration ttl =
-                policy.ttls().getOrDefault(status, policy.ttls().getOrDefault(CachePolicy.ANY_STATUS, Duration.ZERO));
-        if (ttl.isPositive()) {
+        Duration ttl = policy.ttl(status);
+        if (ttl != null && ttl.isPositive()) {
             return new Lifetime(ageMillis + ttl.toMillis(), true);
         }
         if (status >= 500 || !(directives.isPublic || StatusRules.isHeuristicallyCacheable(status))) {

@@ -75,8 +75,14 @@ record HeaderLines(List<Line> all) {
 
     /** Returns the elements of a comma-separated header. */
     List<String> elements(String name) {
-        String joined = joined(name);
-        return joined == null ? List.of() : split(joined, ",");
+        // Each line is split by itself, so that a stray quote cannot hide another line.
+        List<String> elements = new ArrayList<>(0);
+        for (Line line : all) {
+            if (line.name().equals(name)) {
+                elements.addAll(split(line.value(), ","));
+            }
+        }
+        return elements;
     }
 
     /** Splits at the separators outside quoted strings, and returns the trimmed elements that are not empty. */

@@ -48,7 +48,8 @@ public final class Invalidations {
         String query = Objects.requireNonNullElse(parts.group(4), "");
         if (otherAuthority != null) {
             boolean isHttp = scheme == null || scheme.equalsIgnoreCase("http:") || scheme.equalsIgnoreCase("https:");
-            return isHttp && host(otherAuthority).equalsIgnoreCase(host(authority)) ? withoutDots(path) + query : null;
+            String otherHost = host(otherAuthority.substring(otherAuthority.lastIndexOf('@') + 1));
+            return isHttp && otherHost.equalsIgnoreCase(host(authority)) ? withoutDots(path) + query : null;
         }
         if (scheme != null) {
             return null;

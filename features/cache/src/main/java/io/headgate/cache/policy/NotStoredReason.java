@@ -5,20 +5,20 @@ import java.util.Locale;
 /** The reasons why a response is not stored. */
 public enum NotStoredReason {
     NO_STORE("The response has no-store or X-Accel-Expires: 0. To store it, list that header in ignore-headers."),
-    PRIVATE("The response is marked private. If it is the same for all clients, list that header in ignore-headers."),
+    PRIVATE("The response is private. If it is the same for all clients, list that header in ignore-headers."),
     SET_COOKIE("The response sets a cookie. To store it without the cookie, list set-cookie in ignore-headers."),
-    VARY("Vary is * or invalid, has more than 16 names, or names a header that Headgate generates for each client."),
+    VARY("Vary is * or invalid, has over 16 names, or names a header that Headgate generates for each client."),
     STATUS("The status depends on the request or the client, or it is an error without a lifetime."),
-    NO_LIFETIME("The response is not fresh and has no validator. Send Cache-Control: max-age, or set the route's ttl."),
+    NO_LIFETIME("The response is not fresh and has no validator. Send max-age, or set the route's ttl."),
     AUTHORIZATION("The request had Authorization, and the response lacks public, s-maxage or must-revalidate."),
     CONNECTION_AUTH("The response belongs to NTLM or Negotiate authentication, which applies to one connection."),
-    STREAM("The response is a stream: server-sent events, gRPC, multipart/x-mixed-replace or X-Accel-Buffering: no."),
+    STREAM("The response is an event stream, gRPC or multipart/x-mixed-replace, or has X-Accel-Buffering: no."),
     TRAILERS("The response has trailers, which the cache does not store."),
     TOO_MANY_TAGS("The response has more than 1024 tags. A purge could miss it if some were left out."),
     HEAD_TOO_LARGE("The response has more than 96 headers, or 31 KiB of them."),
     CHANGED("The endpoint's 304 has another validator than the stored response, or a new name in Vary."),
     TOO_LARGE("The body is larger than cache.max-entry-size."),
-    CLOSE_DELIMITED("The body ends when the connection closes, so it may be truncated. Send Content-Length or chunks."),
+    CLOSE_DELIMITED("The body ends with the connection, so it may be truncated. Send Content-Length or chunks."),
     MEMORY_FULL("The cache had no memory for the body. Raise cache.memory."),
     METHOD("Only responses to GET are stored.");
 

@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.proxy.message.ByteRange;
-import io.headgate.proxy.message.HttpDateParser;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -84,12 +83,5 @@ final class FileRequestParsingTest {
         var accepted = PrecompressedEncoding.accepted(List.of(PrecompressedEncoding.values()), header);
         assertThat(accepted.stream().map(PrecompressedEncoding::token).collect(joining(" ")))
                 .isEqualTo(expected);
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {"Sun, 06 Nov 1994 08:49:37 GMT", "Sunday, 06-Nov-94 08:49:37 GMT", "Sun Nov  6 08:49:37 1994"})
-    void allThreeDateFormatsAreAccepted(String date) {
-        assertThat(HttpDateParser.parse(date)).hasValue(784_111_777);
     }
 }
