@@ -306,6 +306,11 @@ public final class CgiUpstream extends ChannelInboundHandlerAdapter implements E
         }
     }
 
+    @Override
+    public boolean isCloseDelimited() {
+        return bodyLeft == UNKNOWN_LENGTH && chunks == null && codec.endsWithConnection();
+    }
+
     private void body(ByteBuf bytes, UpstreamCallback to) {
         int length = bytes.readableBytes();
         if (bodyLeft != UNKNOWN_LENGTH) {

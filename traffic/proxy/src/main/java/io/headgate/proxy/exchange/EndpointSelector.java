@@ -307,6 +307,11 @@ public final class EndpointSelector {
         }
     }
 
+    /** Keeps the client from being pinned to the last endpoint. */
+    void omitCookie() {
+        setsCookie = false;
+    }
+
     /** Returns the number of endpoints selected so far. */
     int attempts() {
         return tried.count();

@@ -1,5 +1,7 @@
 package io.headgate.proxy.exchange;
 
+import io.headgate.proxy.worker.RequestIdentity;
+import io.headgate.proxy.filter.FetchHandler;
 import io.headgate.balance.WriterTie;
 import io.headgate.http.BodyFraming;
 import io.headgate.http.RequestHead;
@@ -53,8 +55,13 @@ public final class Exchange {
 
     private final ProxyWorker worker;
     private final Downstream downstream;
-    private final RequestForwarder forwarder;
     private final ExchangeRecord record;
+
+    /** Replaced when a {@link DetachedFetch} takes it over. */
+    private RequestForwarder forwarder;
+
+    /** The forwarder that a {@link DetachedFetch} has taken from this request, unless that was forwarded again. */
+    private @Nullable RequestForwarder detached;
 
     // The request.
     private long startNanos;
@@ -119,7 +126,22 @@ public final class Exchange {
 
     /** Returns the endpoint's time to the response head; meaningful once that has arrived. */
     public long headLatencyNanos() {
-        return forwarder.headLatencyNanos();
+        return lastUsed().headLatencyNanos();
+    }
+
+    RequestForwarder forwarder() {
+        return forwarder;
+    }
+
+    /** Returns the forwarder that has made the request's last attempt. */
+    private RequestForwarder lastUsed() {
+        return detached == null ? forwarder : detached;
+    }
+
+    /** Clears the record of earlier attempts, before the request is forwarded. */
+    void clearAttempts() {
+        detached = null;
+        forwarder.clear();
     }
 
     public boolean requestComplete() {
@@ -151,7 +173,7 @@ public final class Exchange {
 
     /** Returns the {@code Set-Cookie} value that pins the client to the selected endpoint, or null. */
     public @Nullable ByteSink setCookie() {
-        return forwarder.selector().cookie(secure);
+        return lastUsed().selector().cookie(secure);
     }
 
     // -----------------------------------------------------------------------------------------------------------------
@@ -177,7 +199,7 @@ public final class Exchange {
         filtered = null;
         stickySplit = null;
         this.workerListener = workerListener;
-        forwarder.clear();
+        clearAttempts();
         AccessLogWriter log = worker.accessLog();
         if (log == null) {
             logEntry = null;
@@ -225,8 +247,7 @@ public final class Exchange {
             // A reload has removed the listener, and the pool with it.
             reply(LocalResponse.error(503, "no-endpoint"));
         } else if (found.filters().length > 0) {
-            filtered = new FilteredRequest(
-                    worker, this, forwarder, workerListener, client, downstream.protocol(request), startNanos);
+            filtered = new FilteredRequest(worker, this, workerListener, client, new RequestIdentity(protocol(request), traceContext()), startNanos);
             filtered.run(found, poolName, request, startNanos);
         } else if (pool == null) {
             reply(localResponse(found, request, client));
@@ -387,6 +408,10 @@ public final class Exchange {
             reportAbandoned();
         }
         long nowNanos = System.nanoTime();
+        FetchHandler handler = filtered == null ? null : filtered.fetchHandler();
+        if (handler != null && !forwarder.held() && handler.outlivesClient()) {
+            detach(handler);
+        }
         forwarder.cancel(nowNanos);
         RouteStats counted = routeStats;
         if (counted != null) {
@@ -413,6 +438,83 @@ public final class Exchange {
     }
 
     // -----------------------------------------------------------------------------------------------------------------
+    // Responses that a filter intercepts.
+
+    /** Receives the final head of an endpoint. If a {@link FetchHandler} takes it, the forwarder has been detached. */
+    FetchHandler.Decision endpointResponded(ResponseHead head, boolean isCloseDelimited) {
+        if (logEntry != null) {
+            logEntry.endpointResponded(head, headLatencyNanos());
+        }
+        FetchHandler handler = filtered == null ? null : filtered.fetchHandler();
+        if (filtered == null || handler == null) {
+            return FetchHandler.Decision.PASS;
+        }
+        FetchHandler.Decision decision = handler.onHead(head, isCloseDelimited);
+        filtered.decided(decision);
+        if (decision == FetchHandler.Decision.TAKE) {
+            detach(handler).take(handler);
+        }
+        return decision;
+    }
+
+    /** Follows {@link FetchHandler.Decision#TAKE}. */
+    void sendSubstitute() {
+        Objects.requireNonNull(filtered).streamSubstitute();
+    }
+
+    /** Follows {@link FetchHandler.Decision#REPEAT}. */
+    void repeat(long nowNanos) {
+        Objects.requireNonNull(filtered).repeat(nowNanos);
+    }
+
+    /** Moves the attempt in flight to an exchange of its own. */
+    private DetachedFetch detach(FetchHandler handler) {
+        var fetch = new DetachedFetch(worker);
+        fetch.deliverTo(handler);
+        Objects.requireNonNull(filtered).forgetFetchHandler();
+        Exchange other = fetch.exchange();
+        other.forwarder = retireForwarder();
+        other.forwarder.moveTo(other, fetch);
+        other.beginDetached(workerListener(), Objects.requireNonNull(route), startNanos);
+        return fetch;
+    }
+
+    /** Ends a failed request whose client gets a substitute. A canary counts the failure instead of that. */
+    private void hideFailure(int failedStatus) {
+        status = failedStatus;
+        countForCanary(System.nanoTime());
+        status = 0;
+        forwarder.end();
+        forwarder.selector().omitCookie();
+        removeTimer();
+        retireForwarder();
+    }
+
+    private RequestForwarder retireForwarder() {
+        detached = forwarder;
+        forwarder = new RequestForwarder(worker, this, downstream);
+        return detached;
+    }
+
+    /** Starts the copy of a request that {@code FilterContext.fork} has made, with {@code step}. */
+    static void startFork(ProxyWorker worker, HttpWorkerListener workerListener, FilterChain chain, HttpFilter step) {
+        var fetch = new DetachedFetch(worker);
+        Exchange copy = fetch.exchange();
+        long nowNanos = System.nanoTime();
+        copy.beginDetached(workerListener, chain.route(), nowNanos);
+        copy.filtered = new FilteredRequest(worker, copy, workerListener, chain.client(), chain.identity(), nowNanos);
+        copy.filtered.startFork(chain, step, fetch, nowNanos);
+    }
+
+    /** Begins the exchange of a {@link DetachedFetch}, which only a canary counts. */
+    private void beginDetached(HttpWorkerListener listener, Route found, long fromNanos) {
+        workerListener = listener;
+        route = found;
+        startNanos = fromNanos;
+        worker.pools().writers().add(forwarder);
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
     // The response. The downstream may start another exchange inside the call that completes the response.
 
     /** Responds to {@code Expect: 100-continue}. */
@@ -435,6 +537,12 @@ public final class Exchange {
             send(route == null ? workerListener().listener().withErrorPage(original) : original);
             return;
         }
+        ResponseSource substitute = request.failed(original.status());
+        if (substitute != null) {
+            hideFailure(original.status());
+            request.stream(substitute);
+            return;
+        }
         if (downstream.hasInputEnded()) {
             reportAbandoned();
         }
@@ -451,7 +559,7 @@ public final class Exchange {
     }
 
     private ResponsePhase nextResponsePhase() {
-        return worker.responsePhase().of(forwarder.selector().last(), startNanos, cacheUse());
+        return worker.responsePhase().of(lastUsed().selector().last(), startNanos, cacheUse());
     }
 
     private @Nullable CacheUse cacheUse() {
@@ -521,9 +629,6 @@ public final class Exchange {
         ResponseHead head = request == null ? original : request.adjust(original);
         status = head.status();
         responseFraming = head.framing();
-        if (logEntry != null && fromEndpoint) {
-            logEntry.endpointResponded(original, headLatencyNanos());
-        }
         if (request == null) {
             return head;
         }
@@ -542,6 +647,24 @@ public final class Exchange {
         BodyTransformer transformer = phase.transformer();
         transformed = transformer == null ? null : new TransformedBody(transformer, worker.allocator());
         return head;
+    }
+
+    /** Returns whether {@code source} is going to send a body that it has kept, in place of the transformer's. */
+    boolean reusesOutput(ResponseSource source) {
+        if (transformed == null) {
+            return false;
+        }
+        BodyTransformer transformer = transformed.transformer();
+        long length = source.switchToOutputOf(transformer.name());
+        if (length < 0) {
+            transformed = new TransformedBody(source.recording(transformer), worker.allocator());
+            return false;
+        }
+        transformer.close();
+        transformed = null;
+        responseFraming = BodyFraming.LENGTH;
+        responseEdits = responseEdits.set("content-length", Long.toString(length));
+        return true;
     }
 
     /**
@@ -705,7 +828,9 @@ public final class Exchange {
 
     /** Counts a response that its read timeout ends. */
     void readTimedOut() {
-        Objects.requireNonNull(routeStats).readTimedOut();
+        if (routeStats != null) {
+            routeStats.readTimedOut();
+        }
     }
 
     /** Counts a retry. */
@@ -755,17 +880,22 @@ public final class Exchange {
             if (filtered != null) {
                 logEntry.filtered(filtered.user(), filtered.cacheUse());
             }
-            logEntry.end(log, status, reason, route, forwarder.selector(), nowNanos - startNanos, headLatencyNanos());
+            logEntry.end(log, status, reason, route, lastUsed().selector(), nowNanos - startNanos, headLatencyNanos());
         }
+        if (downstream instanceof DetachedFetch) {
+            worker.pools().writers().remove(forwarder);
+            removeTimer();
+        } else {
         record.end(
                 route,
-                forwarder.selector(),
+                lastUsed().selector(),
                 status,
                 reason,
                 filtered == null ? null : filtered.user(),
                 cacheUse(),
                 downstream,
                 nowNanos);
+        }
         if (transformed != null) {
             transformed.close();
             transformed = null;

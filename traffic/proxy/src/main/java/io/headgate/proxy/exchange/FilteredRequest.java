@@ -1,5 +1,6 @@
 package io.headgate.proxy.exchange;
 
+import io.headgate.proxy.filter.FetchHandler;
 import io.headgate.http.RequestHead;
 import io.headgate.http.ResponseHead;
 import io.headgate.proxy.exchange.RedirectHeads.Keep;
@@ -42,7 +43,6 @@ import org.jspecify.annotations.Nullable;
 final class FilteredRequest implements Predicate<ResponseReplacement> {
     private final ProxyWorker worker;
     private final Exchange exchange;
-    private final RequestForwarder forwarder;
     private final HttpWorkerListener workerListener;
     private final DownstreamConnection client;
     private final RequestIdentity identity;
@@ -64,23 +64,33 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
     private List<MirroredRequest> mirrors = List.of();
     private @Nullable SourcedResponse source;
     private @Nullable CollectedBody collected;
+
+    /** The handler that awaits the response, or null. */
+    private @Nullable FetchHandler fetchHandler;
+
+    /** The handler that has last taken or discarded a response, or null. */
+    private @Nullable FetchHandler decided;
+
+    private @Nullable FilterChain repeatable;
     private long maxBodyBytes = FilterChain.UNLIMITED;
 
     FilteredRequest(
             ProxyWorker worker,
             Exchange exchange,
-            RequestForwarder forwarder,
             HttpWorkerListener workerListener,
             DownstreamConnection client,
-            String protocol,
+            RequestIdentity identity,
             long startNanos) {
         this.worker = worker;
         this.exchange = exchange;
-        this.forwarder = forwarder;
         this.workerListener = workerListener;
         this.client = client;
         this.startNanos = startNanos;
-        identity = new RequestIdentity(protocol, exchange.traceContext());
+        this.identity = identity;
+    }
+
+    private RequestForwarder forwarder() {
+        return exchange.forwarder();
     }
 
     /** Returns the listeners of the current route's filters, or null if there is none. */
@@ -120,6 +130,7 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
             suspended = null;
         }
         cancelSubrequest();
+        cancelFetchHandler();
         for (int i = 0; i < mirrors.size(); i++) {
             mirrors.get(i).skip();
         }
@@ -157,6 +168,11 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
         exchange.editedRoute(chain.route());
         listener = inherited == null ? chain.listener() : ExchangeListener.both(inherited, chain.listener());
         maxBodyBytes = chain.maxBodyBytes();
+        fetchHandler = chain.takeFetchHandler();
+        repeatable = chain.takeRepeatable();
+        if (chain.hasFork()) {
+            chain.bindFork((copy, step) -> Exchange.startFork(worker, workerListener, copy, step));
+        }
         if (listener != null && listener.mayRedirect()) {
             redirects().retain(chain.head());
         }
@@ -175,30 +191,35 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
         }
     }
 
-    private void stream(ResponseSource from) {
-        forwarder.end();
+    /** Sends the response of a source, in place of whatever the request has been waiting for. */
+    void stream(ResponseSource from) {
+        if (suspended != null) {
+            suspended.endSuspension();
+            suspended = null;
+        }
+        forwarder().end();
         isBodyConsumed = true;
         source = exchange.sinkFor(from);
         source.start();
     }
 
     private void collect(FilterResult.ReadBody decision, FilterChain chain) {
-        if (forwarder.keepsBody()) {
+        if (forwarder().keepsBody()) {
             // A fallback's body may be in a file, and the handler must not get an empty one in its place.
             exchange.reply(LocalResponse.error(500, "bad-redirect"));
             return;
         }
         // The forwarder knows how much of the body has arrived, because it buffers it during a suspension.
         beginForwarding(chain, /* isHeld= */ true);
-        ByteBuf received = forwarder.takeBody();
-        forwarder.end();
+        ByteBuf received = forwarder().takeBody();
+        forwarder().end();
         isBodyConsumed = true;
-        if (!forwarder.requestComplete()) {
-            forwarder.recordWait(TraceStep.Kind.BODY, "");
+        if (!forwarder().requestComplete()) {
+            forwarder().recordWait(TraceStep.Kind.BODY, "");
         }
         collected = new CollectedBody(worker, exchange, decision, chain.head(), maxBodyBytes);
         try {
-            collected.start(chain.head(), received, forwarder.requestComplete());
+            collected.start(chain.head(), received, forwarder().requestComplete());
         } finally {
             received.release();
         }
@@ -212,7 +233,7 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
                 requested == null ? null : new RunningSubrequest(worker, requested, chain, exchange.recorder());
         subrequest = prepared;
         long nowNanos = chain.nowNanos();
-        forwarder.hold(
+        forwarder().hold(
                 new FilterResult.Hold(
                         decision.queue(), decision.untilNanos(), decision.rejection(), /* listener= */ null),
                 nowNanos);
@@ -232,22 +253,26 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
     /** Takes the route's action, after the last filter. */
     private void act(FilterChain chain) {
         String pool = chain.poolName();
+        WorkerPool target = pool == null ? null : worker.findPool(pool);
         if (pool == null) {
             exchange.reply(Exchange.localResponse(chain.route(), chain.head(), client));
+        } else if (target == null) {
+            // A reload has removed the pool since the request was copied.
+            exchange.reply(LocalResponse.error(503, "no-endpoint"));
         } else if (bodyBytes > maxBodyBytes) {
             // That much arrived during a suspension.
             rejectBody();
         } else {
-            forward(worker.pool(pool), chain);
+            forward(target, chain);
         }
     }
 
     private void forward(WorkerPool pool, FilterChain chain) {
         FilterResult.Hold hold = chain.hold();
         beginForwarding(chain, /* isHeld= */ hold != null);
-        forwarder.clear();
-        forwarder.setCgiVariables(chain.cgiVariables());
-        forwarder.buffer(chain.buffersRequest(), chain.buffersResponse(), pool.pool(), chain.head());
+        exchange.clearAttempts();
+        forwarder().setCgiVariables(chain.cgiVariables());
+        forwarder().buffer(chain.buffersRequest(), chain.buffersResponse(), pool.pool(), chain.head());
         isBodyConsumed = true;
         identity.ensureId(worker);
         ByteSink head = exchange.writeHead(chain.route(), chain.head(), client, identity.idHigh(), identity.idLow());
@@ -257,14 +282,14 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
                         .map(target -> mirrorTo(target, chain, head))
                         .toList();
         boolean decodesBody = !mirrors.isEmpty() || maxBodyBytes != FilterChain.UNLIMITED;
-        forwarder.target(pool, chain.route(), chain.head(), client, head, decodesBody);
-        if (forwarder.requestComplete()) {
+        forwarder().target(pool, chain.route(), chain.head(), client, head, decodesBody);
+        if (forwarder().requestComplete()) {
             sendMirrors();
         }
         if (hold == null) {
-            forwarder.startFirstAttempt(chain.nowNanos());
+            forwarder().startFirstAttempt(chain.nowNanos());
         } else {
-            forwarder.hold(hold, chain.nowNanos());
+            forwarder().hold(hold, chain.nowNanos());
         }
     }
 
@@ -272,7 +297,7 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
         List<MirroredRequest> copies = mirrors;
         mirrors = List.of();
         for (int i = 0; i < copies.size(); i++) {
-            copies.get(i).send(/* withLength= */ forwarder.buffersRequest());
+            copies.get(i).send(/* withLength= */ forwarder().buffersRequest());
         }
     }
 
@@ -310,11 +335,11 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
     private void beginForwarding(FilterChain chain, boolean isHeld) {
         // The timeouts of an error page must not have run out with those of the request that failed.
         long fromNanos = identity.isRedirected() ? chain.nowNanos() : startNanos;
-        if (forwarder.active()) {
+        if (forwarder().active()) {
             // It has begun with a suspension, and may have buffered some of the body.
-            forwarder.adopt(chain.route(), fromNanos);
+            forwarder().adopt(chain.route(), fromNanos);
         } else {
-            forwarder.begin(chain.route(), chain.head(), isHeld, fromNanos);
+            forwarder().begin(chain.route(), chain.head(), isHeld, fromNanos);
         }
     }
 
@@ -334,13 +359,71 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
         }
         suspended = null;
         cancelSubrequest();
-        forwarder.leaveQueue();
+        cancelFetchHandler();
+        forwarder().leaveQueue();
         StepRecorder recorder = exchange.recorder();
         if (recorder != null) {
             recorder.endCall(nowNanos);
             recorder.endWait(nowNanos);
         }
         apply(chain.resume(step, nowNanos), chain);
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Interception of the response.
+
+    @Nullable
+    FetchHandler fetchHandler() {
+        return fetchHandler;
+    }
+
+    /** Leaves all further calls of the handler to a {@link DetachedFetch}. */
+    void forgetFetchHandler() {
+        fetchHandler = null;
+    }
+
+    private void cancelFetchHandler() {
+        FetchHandler waiting = fetchHandler;
+        if (waiting != null) {
+            fetchHandler = null;
+            waiting.onCancelled();
+        }
+    }
+
+    void decided(FetchHandler.Decision decision) {
+        decided = decision == FetchHandler.Decision.PASS ? null : fetchHandler;
+        fetchHandler = null;
+    }
+
+    void streamSubstitute() {
+        ResponseSource substitute = Objects.requireNonNull(decided).substitute();
+        stream(Objects.requireNonNull(substitute));
+    }
+
+    void repeat(long nowNanos) {
+        HttpFilter step = Objects.requireNonNull(decided).repetition();
+        forwarder().end();
+        FilterChain chain = Objects.requireNonNull(repeatable);
+        apply(chain.resume(Objects.requireNonNull(step), nowNanos), chain);
+    }
+
+    /** Reports a local response to the handler, and returns the source that takes its place, or null. */
+    @Nullable
+    ResponseSource failed(int status) {
+        FetchHandler waiting = fetchHandler;
+        if (waiting == null) {
+            return null;
+        }
+        fetchHandler = null;
+        waiting.onFailure(status);
+        return waiting.substitute();
+    }
+
+    /** Runs {@code step} in the copy of a request, whose response goes to {@code fetch}. */
+    void startFork(FilterChain chain, HttpFilter step, DetachedFetch fetch, long nowNanos) {
+        FilterResult result = chain.resume(step, nowNanos);
+        fetch.deliverTo(Objects.requireNonNull(chain.takeFetchHandler()));
+        apply(result, chain);
     }
 
     // -----------------------------------------------------------------------------------------------------------------
@@ -357,7 +440,7 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
             return false;
         }
         // What follows a complete request belongs to a tunnel.
-        if (bodyBytes > maxBodyBytes && forwarder.active() && !forwarder.requestComplete()) {
+        if (bodyBytes > maxBodyBytes && forwarder().active() && !forwarder().requestComplete()) {
             rejectBody();
             return false;
         }
@@ -380,8 +463,8 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
     private void rejectBody() {
         long nowNanos = System.nanoTime();
         isBodyConsumed = true;
-        forwarder.cancel(nowNanos);
-        if (forwarder.responding()) {
+        forwarder().cancel(nowNanos);
+        if (forwarder().responding()) {
             exchange.abort(FilterContext.BODY_TOO_LARGE, nowNanos);
         } else {
             exchange.reply(LocalResponse.error(413, FilterContext.BODY_TOO_LARGE));
@@ -406,7 +489,7 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
     }
 
     private boolean isBodyLost() {
-        return isBodyConsumed && !forwarder.keepsBody();
+        return isBodyConsumed && !forwarder().keepsBody();
     }
 
     /** Returns the head with the status that earlier redirects ask for. */
@@ -444,11 +527,11 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
         RequestHead request = RedirectHeads.request(current, target, keep, workerListener.limits());
         discardsBody |= keep != Keep.ALL;
         if (isBodyLost() || discardsBody) {
-            forwarder.end();
+            forwarder().end();
         } else if (isBodyConsumed) {
-            forwarder.restartWithBody();
+            forwarder().restartWithBody();
         } else {
-            forwarder.leaveQueue();
+            forwarder().leaveQueue();
         }
         // The request stays on its route until it has another, so that a failure gets that route's error page.
         exchange.discardResponse();

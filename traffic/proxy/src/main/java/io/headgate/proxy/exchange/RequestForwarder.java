@@ -77,8 +77,11 @@ public final class RequestForwarder extends TimerWheel.Timer
     }
 
     private final ProxyWorker worker;
-    private final Exchange exchange;
-    private final Downstream downstream;
+
+    // Replaced if the request is detached from its client.
+    private Exchange exchange;
+    private Downstream downstream;
+
     private final EndpointSelector selector;
     private final RetryState retryState = new RetryState();
     private final RetainedRequestHead head;
@@ -151,6 +154,18 @@ public final class RequestForwarder extends TimerWheel.Timer
         this.downstream = downstream;
         selector = new EndpointSelector(worker);
         head = new RetainedRequestHead(worker);
+    }
+
+    /** Continues the request for another exchange. The request has no body, and its response has not begun. */
+    void moveTo(Exchange other, Downstream receiver) {
+        exchange = other;
+        downstream = receiver;
+        buffersResponse = false;
+    }
+
+    /** Returns whether only the end of the connection ends the body of the response that is arriving. */
+    boolean isCloseDelimited() {
+        return stream != null && stream.isCloseDelimited();
     }
 
     boolean active() {
@@ -886,16 +901,35 @@ public final class RequestForwarder extends TimerWheel.Timer
             retry(nowNanos);
             return;
         }
+        Exchange client = exchange;
+        switch (client.endpointResponded(response, !end && isCloseDelimited())) {
+            case PASS -> relay(response, in, bodyFrom, bodyLength, end, nowNanos);
+            case TAKE -> {
+                relay(response, in, bodyFrom, bodyLength, end, nowNanos);
+                client.sendSubstitute();
+            }
+            case REPEAT -> {
+                discardResponse(end, nowNanos);
+                client.repeat(nowNanos);
+            }
+        }
+    }
+
+    private void discardResponse(boolean isComplete, long nowNanos) {
+        if (!isComplete) {
+            abortAttempt();
+        }
+        completeAttempt(nowNanos);
+    }
+
+    private void relay(ResponseHead response, ByteBuf in, int bodyFrom, int bodyLength, boolean end, long nowNanos) {
         ResponseHead filtered = exchange.filterResponse(response, bodyLength, end, /* fromEndpoint= */ true);
         if (filtered == null) {
-            if (!end) {
-                abortAttempt();
-            }
-            completeAttempt(nowNanos);
+            discardResponse(end, nowNanos);
             exchange.replaceResponse();
             return;
         }
-        state = code == 101 ? State.TUNNEL : State.RESPONDING;
+        state = response.status() == 101 ? State.TUNNEL : State.RESPONDING;
         head.release();
         releaseBufferedRequestIfSent();
         if (buffersResponse) {

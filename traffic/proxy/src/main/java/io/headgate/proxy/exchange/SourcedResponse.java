@@ -1,5 +1,6 @@
 package io.headgate.proxy.exchange;
 
+import io.netty.buffer.Unpooled;
 import io.headgate.http.ResponseHead;
 import io.headgate.proxy.filter.ResponseSink;
 import io.headgate.proxy.filter.ResponseSource;
@@ -62,9 +63,11 @@ final class SourcedResponse implements ResponseSink {
         hasHead = true;
         isLending = true;
         try {
-            ResponseHead filtered = exchange.filterResponse(head, body.readableBytes(), end, /* fromEndpoint= */ false);
+            ResponseHead filtered = exchange.filterResponse(head, body.readableBytes(), end, source.isFromEndpoint());
             if (filtered == null) {
                 exchange.replaceResponse();
+            } else if (exchange.reusesOutput(source)) {
+                exchange.responseHead(filtered, Unpooled.EMPTY_BUFFER, 0, 0, /* end= */ false, System.nanoTime());
             } else {
                 exchange.responseHead(filtered, body, body.readerIndex(), body.readableBytes(), end, System.nanoTime());
             }

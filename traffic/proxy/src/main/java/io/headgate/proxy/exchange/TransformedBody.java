@@ -40,6 +40,10 @@ final class TransformedBody {
         }
     }
 
+    BodyTransformer transformer() {
+        return transformer;
+    }
+
     /** Returns the output for {@code data}, which is not owned. */
     ByteBuf next(ByteBuf data) {
         isDirty |= data.isReadable();

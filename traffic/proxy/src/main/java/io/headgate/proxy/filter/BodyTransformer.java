@@ -22,6 +22,9 @@ public interface BodyTransformer {
      */
     ByteBuf transform(ByteBuf data, Mode mode, ByteBufAllocator allocator);
 
+    /** Returns a name that is equal only for transformers whose outputs for the same body are interchangeable. */
+    String name();
+
     /** Frees the transformer's resources. Called exactly once, however the response has ended. */
     void close();
 }

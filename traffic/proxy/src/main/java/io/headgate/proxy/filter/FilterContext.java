@@ -1,5 +1,6 @@
 package io.headgate.proxy.filter;
 
+import io.headgate.proxy.message.ByteSink;
 import io.headgate.http.MatchedPath;
 import io.headgate.http.RequestPath;
 import io.headgate.proxy.message.HeaderEdits;
@@ -95,6 +96,24 @@ public interface FilterContext extends RequestDetails {
      * suspension ends. A suspension has at most one subrequest, so its queue bounds their number.
      */
     void subrequest(Subrequest request);
+
+    /**
+     * Shows {@code handler} the response, or the failure, if this call of the filter lets the request continue or
+     * suspends it. It replaces the handler of an earlier call.
+     */
+    void intercept(FetchHandler handler);
+
+    /**
+     * Returns a handle that starts a GET copy of this request without a client, once and at any time. Its step runs in
+     * place of this filter, and has to {@link #intercept} the response. The copy is not logged or mirrored.
+     */
+    Resumer fork();
+
+    /** Returns whether NTLM or Negotiate authenticates this request, or has authenticated its connection. */
+    boolean isConnectionAuthenticated();
+
+    /** Writes the replacements of path, query and host, by the route and earlier filters, each ending in a NUL. */
+    void putRewrite(ByteSink out);
 
     /** Returns the pool chosen for this request, or null on a route that redirects or responds. */
     @Nullable

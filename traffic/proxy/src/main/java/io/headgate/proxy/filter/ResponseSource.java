@@ -13,4 +13,25 @@ public interface ResponseSource {
      * #start}, or inside any call of the sink. The sink ignores all later calls.
      */
     void close();
+
+    /** Returns whether filters treat the response as an endpoint's, because it is a stored one. */
+    default boolean isFromEndpoint() {
+        return false;
+    }
+
+    /**
+     * Offers the source to send what a transformer of this {@linkplain BodyTransformer#name name} has made of the same
+     * body before. Called inside {@link ResponseSink#head}. If the source accepts, the body and the end that it has
+     * passed there are ignored, and it sends that output from its start.
+     *
+     * @return the length of the output, or -1 to decline
+     */
+    default long switchToOutputOf(String transformer) {
+        return -1;
+    }
+
+    /** Returns {@code transformer}, or a wrapper that keeps its output for {@link #switchToOutputOf}. */
+    default BodyTransformer recording(BodyTransformer transformer) {
+        return transformer;
+    }
 }

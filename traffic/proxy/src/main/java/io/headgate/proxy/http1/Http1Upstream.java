@@ -627,6 +627,11 @@ public final class Http1Upstream extends ChannelInboundHandlerAdapter
         }
     }
 
+    @Override
+    public boolean isCloseDelimited() {
+        return framing == BodyFraming.UNTIL_CLOSE;
+    }
+
     private boolean endedByClose() {
         return state == State.BODY && framing == BodyFraming.UNTIL_CLOSE && inputEnded && endedCleanly;
     }

@@ -44,4 +44,9 @@ public interface UpstreamStream {
 
     /** Cancels the attempt by closing the connection or resetting the stream. No call follows in either direction. */
     void cancel();
+
+    /** Returns, from the response's head on, whether only the end of the connection ends its body. */
+    default boolean isCloseDelimited() {
+        return false;
+    }
 }

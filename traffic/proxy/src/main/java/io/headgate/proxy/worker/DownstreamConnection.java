@@ -48,6 +48,8 @@ public final class DownstreamConnection implements LoggedConnection {
     /** Null until a request needs an upstream connection of its own. */
     private @Nullable ClientBindings bindings;
 
+    private boolean wasAuthenticated;
+
     /** Null unless the client has sent plain HTTP to an HTTPS listener. */
     private RouteAction.@Nullable Redirect forcedRedirect;
 
@@ -124,6 +126,7 @@ public final class DownstreamConnection implements LoggedConnection {
     /** Returns the request's binding to {@code pool}, or null if this connection has never needed one. */
     public ClientBindings.@Nullable Binding binding(Pool pool, HeaderEdits edits, RequestHead request) {
         boolean hasClientCredentials = ConnectionAuth.isForwarded(request, edits);
+        wasAuthenticated |= hasClientCredentials;
         ProxiedAddresses addresses = pool.proxyHeader() == null ? null : ProxiedAddresses.of(client, peer, local);
         if (bindings == null
                 && (hasClientCredentials
@@ -132,6 +135,11 @@ public final class DownstreamConnection implements LoggedConnection {
             bindings = new ClientBindings();
         }
         return bindings == null ? null : bindings.binding(pool, client, edits, hasClientCredentials, addresses);
+    }
+
+    /** Returns whether a request of this connection has been forwarded with NTLM or Negotiate credentials. */
+    boolean wasAuthenticated() {
+        return wasAuthenticated;
     }
 
     /** Returns the pool of {@code split} that the request is bound to and that still has a weight, or null. */

@@ -1,5 +1,10 @@
 package io.headgate.proxy.worker;
 
+import java.util.function.BiConsumer;
+import io.headgate.proxy.message.ConnectionAuth;
+import io.headgate.http.RequestMethod;
+import io.headgate.proxy.filter.FetchHandler;
+import io.headgate.proxy.message.ByteSink;
 import io.headgate.http.MatchedPath;
 import io.headgate.http.RequestHead;
 import io.headgate.http.RequestPath;
@@ -69,6 +74,14 @@ public final class FilterChain implements FilterContext {
     private @Nullable Handle resumer;
     /** The subrequest of the filter that has run last, or null. */
     private @Nullable Subrequest subrequest;
+    private @Nullable FetchHandler fetchHandler;
+
+    /** The request as {@link #fetchHandler} may repeat it; null if that never does. */
+    private @Nullable FilterChain beforeFetch;
+
+    /** The copy that a filter has asked for, until {@link #bindFork}. */
+    private @Nullable FilterChain fork;
+
     /** The path of a suspended request. */
     private @Nullable RequestPath savedPath;
 
@@ -148,6 +161,16 @@ public final class FilterChain implements FilterContext {
      * @param onResume gets the step that the suspending filter passes to its {@link Resumer}
      */
     public FilterChain suspend(Consumer<HttpFilter> onResume) {
+        FilterChain copy = copy();
+        copy.resumer = resumer;
+        if (resumer != null) {
+            resumer.onResume = onResume;
+            resumer = null;
+        }
+        return copy;
+    }
+
+    private FilterChain copy() {
         var copy = new FilterChain(worker);
         copy.route = route;
         copy.stats = stats;
@@ -165,11 +188,6 @@ public final class FilterChain implements FilterContext {
         copy.mirrorPools = mirrorPools;
         copy.savedPath = new RequestPath();
         copy.savedPath.copyFrom(path());
-        copy.resumer = resumer;
-        if (resumer != null) {
-            resumer.onResume = onResume;
-            resumer = null;
-        }
         return copy;
     }
 
@@ -305,7 +323,7 @@ public final class FilterChain implements FilterContext {
         return identity().attachments(type);
     }
 
-    private RequestIdentity identity() {
+    public RequestIdentity identity() {
         return Objects.requireNonNull(identity);
     }
 
@@ -376,6 +394,82 @@ public final class FilterChain implements FilterContext {
     /** Returns the subrequest of the filter that has just suspended the request, or null. */
     public @Nullable Subrequest requestedSubrequest() {
         return subrequest;
+    }
+
+    @Override
+    public void intercept(FetchHandler handler) {
+        fetchHandler = handler;
+        beforeFetch = handler.repetition() == null ? null : copy();
+    }
+
+    /** Returns the handler that a filter has set since the last call, or null. */
+    public @Nullable FetchHandler takeFetchHandler() {
+        FetchHandler handler = fetchHandler;
+        fetchHandler = null;
+        return handler;
+    }
+
+    /** Returns the chain in which that handler may repeat the request, or null. */
+    public @Nullable FilterChain takeRepeatable() {
+        FilterChain copy = beforeFetch;
+        beforeFetch = null;
+        if (copy != null) {
+            // The listeners of later filters still have to be completed. The request has waited and been mirrored.
+            copy.listener = listener;
+            copy.hold = null;
+            copy.mirrorPools = List.of();
+        }
+        return copy;
+    }
+
+    @Override
+    public Resumer fork() {
+        FilterChain copy = copy();
+        if (head().method() != RequestMethod.GET) {
+            copy.head = Objects.requireNonNull(head().withMethod("GET"));
+        }
+        copy.identity = identity().withoutClient();
+        copy.listener = null;
+        copy.hold = null;
+        copy.buffersResponse = false;
+        copy.mirrorPools = List.of();
+        fork = copy;
+        return copy.resumer();
+    }
+
+    /** Returns whether a filter has called {@link #fork}, so that {@link #bindFork} has to follow. */
+    public boolean hasFork() {
+        return fork != null;
+    }
+
+    /** Sets the function that runs a step in the copy from {@link #fork}. */
+    public void bindFork(BiConsumer<FilterChain, HttpFilter> start) {
+        FilterChain copy = Objects.requireNonNull(fork);
+        fork = null;
+        Objects.requireNonNull(copy.resumer).onResume = step -> start.accept(copy, step);
+    }
+
+    @Override
+    public boolean isConnectionAuthenticated() {
+        return client().wasAuthenticated() || ConnectionAuth.isForwarded(head(), headerEdits());
+    }
+
+    @Override
+    public void putRewrite(ByteSink out) {
+        Route.Rewrite rewrite = route().rewrite();
+        if (rewrite != null) {
+            putPart(out, rewrite.path() == null ? rewrite.prefix() : rewrite.path());
+            putPart(out, rewrite.query());
+            putPart(out, rewrite.host());
+        }
+    }
+
+    private static void putPart(ByteSink out, byte @Nullable [] part) {
+        if (part != null) {
+            out.put('=');
+            out.put(part);
+        }
+        out.put('\0');
     }
 
     @Override

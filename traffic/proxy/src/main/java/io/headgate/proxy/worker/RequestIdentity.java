@@ -54,6 +54,14 @@ public final class RequestIdentity {
         cacheUse = use;
     }
 
+    /** Returns the identity of a copy of the request that Headgate sends on its own, with another id and no trace. */
+    RequestIdentity withoutClient() {
+        var copy = new RequestIdentity(protocol, /* traceContext= */ null);
+        copy.originalTarget = originalTarget;
+        copy.user = user;
+        return copy;
+    }
+
     /** Generates the request id, unless it has one. */
     public void ensureId(ProxyWorker worker) {
         if (!hasId) {

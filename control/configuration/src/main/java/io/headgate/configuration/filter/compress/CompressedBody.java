@@ -18,6 +18,7 @@ final class CompressedBody implements BodyTransformer {
     /** Null once the body has ended. */
     private @Nullable StreamEncoder encoder;
 
+    private boolean isUsed;
     private boolean hasUnflushedInput;
 
     /** @param encoder acquired from {@code pool} for {@code encoding} */
@@ -37,6 +38,7 @@ final class CompressedBody implements BodyTransformer {
         if (length == 0 && (mode == Mode.CONTINUE || (mode == Mode.FLUSH && !hasUnflushedInput))) {
             return Unpooled.EMPTY_BUFFER;
         }
+        isUsed = true;
         // Most text shrinks to less than a third.
         ByteBuf output = allocator.directBuffer(length / 3 + 2 * StreamEncoder.MIN_OUTPUT_BYTES);
         try {
@@ -57,10 +59,17 @@ final class CompressedBody implements BodyTransformer {
     }
 
     @Override
+    public String name() {
+        return encoding.coding().word() + encoding.level();
+    }
+
+    @Override
     public void close() {
-        if (encoder != null) {
+        if (encoder != null && isUsed) {
             pool.discard(encoding, encoder);
-            encoder = null;
+        } else if (encoder != null) {
+            pool.recycle(encoding, encoder);
         }
+        encoder = null;
     }
 }
