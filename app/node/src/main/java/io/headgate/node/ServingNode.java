@@ -3,6 +3,7 @@ package io.headgate.node;
 import io.headgate.auth.node.AuthComponent;
 import io.headgate.autoscale.Autoscaler;
 import io.headgate.autoscale.node.AutoscalingComponent;
+import io.headgate.cache.node.CacheComponent;
 import io.headgate.cache.node.PurgeComponent;
 import io.headgate.certificates.node.CertificateComponent;
 import io.headgate.component.NodeComponent;
@@ -133,7 +134,8 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             var limits = components.add(new RateLimitComponent(context, quotas.admin()));
             var delivery = components.add(new DeliveryComponent(context));
             components.add(new StatsComponent(proxy));
-            components.add(new PurgeComponent(context));
+            var purges = components.add(new PurgeComponent(context));
+            components.add(new CacheComponent(context, purges));
             components.add(new CanaryComponent(context, dns::followPromotions));
             steering = components.add(new SteeringComponent(
                     context,

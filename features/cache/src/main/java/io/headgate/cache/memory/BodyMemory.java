@@ -20,6 +20,7 @@ public final class BodyMemory {
 
     private final AtomicLong usedBytes = new AtomicLong();
     private final AtomicLong blockBytes = new AtomicLong();
+    private final AtomicLong ids = new AtomicLong();
     private final AtomicInteger files = new AtomicInteger();
     private final int maxFiles = FileDescriptorGuard.allowed() / DESCRIPTOR_DIVISOR;
 
@@ -56,7 +57,7 @@ public final class BodyMemory {
      * @param capacity the bytes that can be appended to it
      */
     public @Nullable CachedBody allocate(long capacity) {
-        var body = new CachedBody(this);
+        var body = new CachedBody(this, ids.incrementAndGet());
         return body.resize(capacity) ? body : null;
     }
 

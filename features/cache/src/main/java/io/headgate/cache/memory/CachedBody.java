@@ -1,5 +1,6 @@
 package io.headgate.cache.memory;
 
+import io.netty.buffer.ByteBuf;
 import java.io.EOFException;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -28,6 +29,7 @@ public final class CachedBody {
     private static final int BLOCK_OVERHEAD_BYTES = 16;
 
     private final BodyMemory memory;
+    private final long id;
     private final AtomicInteger references = new AtomicInteger(1);
 
     // The bytes are in the file if there is one.
@@ -38,8 +40,18 @@ public final class CachedBody {
     private long footprint;
     private volatile long length;
 
-    CachedBody(BodyMemory memory) {
+    CachedBody(BodyMemory memory, long id) {
         this.memory = memory;
+        this.id = id;
+    }
+
+    /** Returns a number that no other body of its {@link BodyMemory} has. */
+    public long id() {
+        return id;
+    }
+
+    public boolean isFreed() {
+        return references.get() == 0;
     }
 
     /** Returns the number of bytes that have been appended. */
@@ -80,6 +92,17 @@ public final class CachedBody {
         capacity = bytes;
         footprint = wanted;
         return true;
+    }
+
+    /**
+     * Enlarges a body of unknown length, if necessary, so that {@code count} more bytes fit. Returns false if there is
+     * no room, or if it would exceed {@code maxBytes}.
+     */
+    public boolean ensureRoom(int count, long maxBytes) {
+        long needed = length + count;
+        // A file grows without a copy, so it reserves less in advance.
+        long ample = file == null ? needed + needed / 2 : needed + FILE_BYTES;
+        return needed <= capacity || (needed <= maxBytes && resize(Math.min(ample, maxBytes)));
     }
 
     private boolean resizeBlock(long bytes) {
@@ -125,6 +148,13 @@ public final class CachedBody {
             source.position(source.limit());
         }
         length = from + count;
+    }
+
+    /** Like {@link #append(ByteBuffer)}, for the readable bytes of {@code data}, which are not consumed. */
+    public void append(ByteBuf data) throws IOException {
+        for (ByteBuffer part : data.nioBuffers()) {
+            append(part);
+        }
     }
 
     private static void write(FileChannel to, ByteBuffer source, long position) throws IOException {

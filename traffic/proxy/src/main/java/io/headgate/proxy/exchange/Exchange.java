@@ -1,7 +1,5 @@
 package io.headgate.proxy.exchange;
 
-import io.headgate.proxy.worker.RequestIdentity;
-import io.headgate.proxy.filter.FetchHandler;
 import io.headgate.balance.WriterTie;
 import io.headgate.http.BodyFraming;
 import io.headgate.http.RequestHead;
@@ -12,6 +10,7 @@ import io.headgate.proxy.accesslog.AccessLogWriter;
 import io.headgate.proxy.filter.BodyTransformer;
 import io.headgate.proxy.filter.CacheUse;
 import io.headgate.proxy.filter.ExchangeListener;
+import io.headgate.proxy.filter.FetchHandler;
 import io.headgate.proxy.filter.HttpFilter;
 import io.headgate.proxy.filter.ResponseReplacement;
 import io.headgate.proxy.filter.ResponseSource;
@@ -34,6 +33,7 @@ import io.headgate.proxy.worker.FilterChain;
 import io.headgate.proxy.worker.HttpWorkerListener;
 import io.headgate.proxy.worker.OpenRequestVisitor;
 import io.headgate.proxy.worker.ProxyWorker;
+import io.headgate.proxy.worker.RequestIdentity;
 import io.headgate.proxy.worker.ResponsePhase;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -247,7 +247,13 @@ public final class Exchange {
             // A reload has removed the listener, and the pool with it.
             reply(LocalResponse.error(503, "no-endpoint"));
         } else if (found.filters().length > 0) {
-            filtered = new FilteredRequest(worker, this, workerListener, client, new RequestIdentity(protocol(request), traceContext()), startNanos);
+            filtered = new FilteredRequest(
+                    worker,
+                    this,
+                    workerListener,
+                    client,
+                    new RequestIdentity(protocol(request), traceContext()),
+                    startNanos);
             filtered.run(found, poolName, request, startNanos);
         } else if (pool == null) {
             reply(localResponse(found, request, client));
@@ -886,15 +892,15 @@ public final class Exchange {
             worker.pools().writers().remove(forwarder);
             removeTimer();
         } else {
-        record.end(
-                route,
-                lastUsed().selector(),
-                status,
-                reason,
-                filtered == null ? null : filtered.user(),
-                cacheUse(),
-                downstream,
-                nowNanos);
+            record.end(
+                    route,
+                    lastUsed().selector(),
+                    status,
+                    reason,
+                    filtered == null ? null : filtered.user(),
+                    cacheUse(),
+                    downstream,
+                    nowNanos);
         }
         if (transformed != null) {
             transformed.close();

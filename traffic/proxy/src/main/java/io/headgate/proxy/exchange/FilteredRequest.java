@@ -1,12 +1,12 @@
 package io.headgate.proxy.exchange;
 
-import io.headgate.proxy.filter.FetchHandler;
 import io.headgate.http.RequestHead;
 import io.headgate.http.ResponseHead;
 import io.headgate.proxy.exchange.RedirectHeads.Keep;
 import io.headgate.proxy.filter.AuthenticatedUser;
 import io.headgate.proxy.filter.CacheUse;
 import io.headgate.proxy.filter.ExchangeListener;
+import io.headgate.proxy.filter.FetchHandler;
 import io.headgate.proxy.filter.FilterContext;
 import io.headgate.proxy.filter.FilterResult;
 import io.headgate.proxy.filter.HttpFilter;
@@ -233,10 +233,11 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
                 requested == null ? null : new RunningSubrequest(worker, requested, chain, exchange.recorder());
         subrequest = prepared;
         long nowNanos = chain.nowNanos();
-        forwarder().hold(
-                new FilterResult.Hold(
-                        decision.queue(), decision.untilNanos(), decision.rejection(), /* listener= */ null),
-                nowNanos);
+        forwarder()
+                .hold(
+                        new FilterResult.Hold(
+                                decision.queue(), decision.untilNanos(), decision.rejection(), /* listener= */ null),
+                        nowNanos);
         if (prepared != null) {
             // If the queue was full, it has been cancelled by now.
             prepared.send(nowNanos);

@@ -1,6 +1,5 @@
 package io.headgate.proxy.exchange;
 
-import io.netty.buffer.Unpooled;
 import io.headgate.http.ResponseHead;
 import io.headgate.proxy.filter.ResponseSink;
 import io.headgate.proxy.filter.ResponseSource;
@@ -8,6 +7,7 @@ import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.FileRegion;
 import java.util.concurrent.Executor;
 

@@ -8,6 +8,8 @@ public enum CacheCounter {
     /** Fetched responses that could not be stored. */
     NOT_STORED,
     BACKGROUND_FETCHES,
+    /** Fetches without a client that ended with an error, which no client has seen. */
+    BACKGROUND_FAILURES,
     /** Requests that were served from an entry that had to be read from the disk tier. */
     DISK_HITS
 }

@@ -1,8 +1,8 @@
 package io.headgate.proxy.filter;
 
-import io.headgate.proxy.message.ByteSink;
 import io.headgate.http.MatchedPath;
 import io.headgate.http.RequestPath;
+import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.TraceContext;
 import java.util.List;

@@ -1,17 +1,14 @@
 package io.headgate.proxy.worker;
 
-import java.util.function.BiConsumer;
-import io.headgate.proxy.message.ConnectionAuth;
-import io.headgate.http.RequestMethod;
-import io.headgate.proxy.filter.FetchHandler;
-import io.headgate.proxy.message.ByteSink;
 import io.headgate.http.MatchedPath;
 import io.headgate.http.RequestHead;
+import io.headgate.http.RequestMethod;
 import io.headgate.http.RequestPath;
 import io.headgate.proxy.filter.AuthenticatedUser;
 import io.headgate.proxy.filter.CacheUse;
 import io.headgate.proxy.filter.ClientIdentity;
 import io.headgate.proxy.filter.ExchangeListener;
+import io.headgate.proxy.filter.FetchHandler;
 import io.headgate.proxy.filter.FilterContext;
 import io.headgate.proxy.filter.FilterResult;
 import io.headgate.proxy.filter.HttpFilter;
@@ -19,6 +16,8 @@ import io.headgate.proxy.filter.Resumer;
 import io.headgate.proxy.filter.RouteCounters;
 import io.headgate.proxy.filter.Subrequest;
 import io.headgate.proxy.filter.WorkerLocal;
+import io.headgate.proxy.message.ByteSink;
+import io.headgate.proxy.message.ConnectionAuth;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.message.RequestHeaderLookup;
@@ -33,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -74,6 +74,7 @@ public final class FilterChain implements FilterContext {
     private @Nullable Handle resumer;
     /** The subrequest of the filter that has run last, or null. */
     private @Nullable Subrequest subrequest;
+
     private @Nullable FetchHandler fetchHandler;
 
     /** The request as {@link #fetchHandler} may repeat it; null if that never does. */

@@ -1,0 +1,181 @@
+package io.headgate.cache.filter;
+
+import io.headgate.configuration.filter.cache.CachePolicy;
+import io.headgate.configuration.filter.cache.CachePolicy.Credential;
+import io.headgate.configuration.model.HeaderEditsConfig;
+import io.headgate.configuration.model.RouteConfig;
+import io.headgate.http.BodyFraming;
+import io.headgate.http.HeaderId;
+import io.headgate.http.RequestHead;
+import io.headgate.http.RequestMethod;
+import io.headgate.proxy.filter.FilterContext;
+import io.headgate.proxy.message.HeaderEdits;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which of a route's requests use the cache. Immutable. */
+public final class RequestRules {
+    /** With these, a client could have the response to another request stored under a URL. */
+    private static final HeaderEdits OVERRIDES = anySpelling(
+            List.of("x-http-method-override", "x-http-method", "x-method-override", "x-original-url", "x-rewrite-url"));
+
+    /** A proxy in front passes a client's certificate in this header (RFC 9440). */
+    private static final HeaderEdits CLIENT_CERT = anySpelling(List.of("client-cert"));
+
+    private static final String AUTHORIZATION = "authorization";
+    private static final String COOKIE = "cookie";
+
+    private final Set<Credential> allowed;
+    private final List<String> credentialNames;
+    private final HeaderEdits credentialHeaders;
+    private final Predicate<FilterContext> bypass;
+
+    /** The credential headers that the route fills from the request. A constant value is the route's own credential. */
+    private final Set<String> derivedCredentials;
+
+    public RequestRules(RouteConfig route, CachePolicy policy) {
+        allowed = policy.allowCredentials();
+        credentialNames = policy.credentialHeaders();
+        credentialHeaders = anySpelling(credentialNames);
+        bypass = policy.compileBypass();
+        derivedCredentials = route.headers()
+                .requestFields()
+                .filter(field -> field.value().constant() == null)
+                .map(HeaderEditsConfig.Field::name)
+                .filter(name -> name.equals(AUTHORIZATION) || name.equals(COOKIE) || credentialNames.contains(name))
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Returns edits whose {@code drops} finds these headers, also with underscores, as CGI applications read them. */
+    private static HeaderEdits anySpelling(List<String> names) {
+        return HeaderEdits.dropping(names, List.of());
+    }
+
+    /** Returns null if the request uses the cache. */
+    public @Nullable BypassReason whyBypassed(FilterContext request) {
+        BypassReason reason = byMessage(request.head());
+        if (reason == null) {
+            reason = byCredentials(request);
+        }
+        if (reason == null) {
+            reason = byOtherHeaders(request.head());
+        }
+        return reason == null && bypass.test(request) ? BypassReason.RULE : reason;
+    }
+
+    private static @Nullable BypassReason byMessage(RequestHead head) {
+        if (head.method() != RequestMethod.GET && head.method() != RequestMethod.HEAD) {
+            return BypassReason.METHOD;
+        }
+        if (head.framing() == BodyFraming.CHUNKED || head.contentLength() > 0) {
+            return BypassReason.BODY;
+        }
+        if (head.upgradeRequested()) {
+            return BypassReason.UPGRADE;
+        }
+        boolean hasPrecondition = head.find(HeaderId.IF_MATCH) >= 0 || head.find(HeaderId.IF_UNMODIFIED_SINCE) >= 0;
+        return hasPrecondition ? BypassReason.PRECONDITION : null;
+    }
+
+    private @Nullable BypassReason byCredentials(FilterContext request) {
+        if (request.isConnectionAuthenticated()) {
+            return BypassReason.CONNECTION_AUTH;
+        }
+        if (request.user() != null && !allowed.contains(Credential.USER)) {
+            return BypassReason.USER;
+        }
+        if (!allowed.contains(Credential.CLIENT_CERTIFICATE) && request.clientIdentity() != null) {
+            return BypassReason.CLIENT_CERTIFICATE;
+        }
+        if (!allowed.contains(Credential.AUTHORIZATION) && hasAuthorization(request)) {
+            return BypassReason.AUTHORIZATION;
+        }
+        if (!allowed.contains(Credential.COOKIE) && (hasCookie(request) || isDerived(request, COOKIE))) {
+            return BypassReason.COOKIE;
+        }
+        for (int i = 0; i < credentialNames.size(); i++) {
+            if (isDerived(request, credentialNames.get(i))) {
+                return BypassReason.CREDENTIAL_HEADER;
+            }
+        }
+        return null;
+    }
+
+    /** Returns whether the request has {@code Authorization}, other than one that an authenticator has consumed. */
+    boolean hasAuthorization(FilterContext request) {
+        RequestHead head = request.head();
+        int line = head.find(HeaderId.AUTHORIZATION);
+        boolean isConsumed = line >= 0
+                && request.user() != null
+                && request.headerEdits().drops(head.bytes(), head.nameStart(line), head.nameEnd(line));
+        return (line >= 0 && !isConsumed) || isDerived(request, AUTHORIZATION);
+    }
+
+    /** Returns whether the request has a cookie, other than those that an authenticator has consumed. */
+    private static boolean hasCookie(FilterContext request) {
+        RequestHead head = request.head();
+        int first = head.find(HeaderId.COOKIE);
+        if (first < 0 || request.user() == null) {
+            return first >= 0;
+        }
+        for (int i = first; i < head.headerCount(); i++) {
+            if (head.headerId(i) == HeaderId.COOKIE && keepsCookieOf(head, i, request.headerEdits())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean keepsCookieOf(RequestHead head, int line, HeaderEdits edits) {
+        byte[] bytes = head.bytes();
+        int end = head.valueEnd(line);
+        boolean isAtStart = true;
+        for (int at = head.valueStart(line); at < end; at++) {
+            if (bytes[at] == ';') {
+                isAtStart = true;
+            } else if (isAtStart && bytes[at] != ' ') {
+                if (!edits.dropsCookie(bytes, at, end)) {
+                    return true;
+                }
+                isAtStart = false;
+            }
+        }
+        return false;
+    }
+
+    private boolean isDerived(FilterContext request, String name) {
+        if (!derivedCredentials.contains(name)) {
+            return false;
+        }
+        for (HeaderEdits.Field field : request.headerEdits().headers()) {
+            if (field.name().equals(name) && !field.value().isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private @Nullable BypassReason byOtherHeaders(RequestHead head) {
+        byte[] bytes = head.bytes();
+        for (int i = 0; i < head.headerCount(); i++) {
+            int from = head.nameStart(i);
+            int to = head.nameEnd(i);
+            if (credentialHeaders.drops(bytes, from, to)) {
+                return BypassReason.CREDENTIAL_HEADER;
+            }
+            if (head.headerId(i) != HeaderId.OTHER) {
+                continue;
+            }
+            if (OVERRIDES.drops(bytes, from, to)) {
+                return BypassReason.OVERRIDE;
+            }
+            if (CLIENT_CERT.drops(bytes, from, to) && !allowed.contains(Credential.CLIENT_CERTIFICATE)) {
+                return BypassReason.CLIENT_CERTIFICATE;
+            }
+        }
+        return null;
+    }
+}

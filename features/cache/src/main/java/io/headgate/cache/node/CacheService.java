@@ -1,0 +1,124 @@
+package io.headgate.cache.node;
+
+import io.headgate.cache.disk.DiskTier;
+import io.headgate.cache.filter.CacheFilter;
+import io.headgate.cache.purge.PurgeLog;
+import io.headgate.cache.store.ResponseCache;
+import io.headgate.component.NodeContext;
+import io.headgate.configuration.cache.CacheConfig;
+import io.headgate.configuration.filter.cache.CachePolicy;
+import io.headgate.configuration.model.HostConfig;
+import io.headgate.configuration.model.RouteConfig;
+import io.headgate.proxy.filter.HttpFilter;
+import io.headgate.telemetry.NodeEvent;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The tiers of a node's cache, from the first configuration that uses them on. Guarded by {@code this}. */
+final class CacheService {
+    private final NodeContext context;
+    private final PurgeLog purges;
+    private final ResponseCache cache;
+    private final Path directory;
+
+    private volatile CacheSizes sizes = CacheSizes.of(CacheConfig.DEFAULT);
+    private volatile @Nullable DiskTier disk;
+
+    /** Whether the old process of a handover still owns the directory. */
+    private boolean awaitsTakeOver;
+
+    CacheService(NodeContext context, PurgeLog purges, boolean awaitsTakeOver) {
+        this.context = context;
+        this.purges = purges;
+        this.awaitsTakeOver = awaitsTakeOver;
+        cache = new ResponseCache(sizes.memoryBytes(), sizes.maxEntryBytes(), purges, InstantSource.system());
+        directory = context.data().resolve("cache").resolve(context.stateName());
+    }
+
+    HttpFilter filter(HostConfig host, RouteConfig route, CachePolicy policy) {
+        return new CacheFilter(cache, host, route, policy);
+    }
+
+    ResponseCache cache() {
+        return cache;
+    }
+
+    @Nullable
+    DiskTier disk() {
+        return disk;
+    }
+
+    CacheSizes sizes() {
+        return sizes;
+    }
+
+    /** Opens the disk tier if there is none, so that the first request can be served from it. */
+    synchronized void prepare(CacheConfig config) {
+        if (disk == null && config.diskBytes() > 0) {
+            var tier = new DiskTier(
+                    directory,
+                    config.diskBytes(),
+                    cache.memory(),
+                    purges,
+                    /* isWritable= */ !awaitsTakeOver,
+                    problem -> context.events().publish(NodeEvent.Kind.PROBLEM, problem));
+            cache.useDisk(tier);
+            disk = tier;
+        }
+    }
+
+    /** Applies the sizes of the active configuration; null if no route has a cache. */
+    synchronized void resize(@Nullable CacheConfig config) {
+        CacheSizes next = CacheSizes.of(config == null ? CacheConfig.DEFAULT : config);
+        sizes = next;
+        cache.resize(next.memoryBytes(), next.maxEntryBytes());
+        if (config == null) {
+            cache.clear();
+        }
+        DiskTier tier = disk;
+        if (tier != null && next.diskBytes() > 0) {
+            tier.resize(next.diskBytes());
+        } else if (tier != null) {
+            closeDisk();
+            DiskTier.discard(directory);
+        }
+    }
+
+    synchronized void closeDisk() {
+        cache.useDisk(null);
+        onDisk(DiskTier::close);
+        disk = null;
+    }
+
+    synchronized void maintain() {
+        cache.maintain();
+        onDisk(DiskTier::maintain);
+    }
+
+    synchronized void saveForHandover() {
+        onDisk(DiskTier::saveForHandover);
+    }
+
+    synchronized void cancelHandover() {
+        onDisk(DiskTier::cancelHandover);
+    }
+
+    synchronized void release() {
+        cache.retire();
+        onDisk(DiskTier::release);
+    }
+
+    synchronized void takeOver() {
+        awaitsTakeOver = false;
+        onDisk(DiskTier::takeOver);
+    }
+
+    private void onDisk(Consumer<DiskTier> action) {
+        DiskTier tier = disk;
+        if (tier != null) {
+            action.accept(tier);
+        }
+    }
+}

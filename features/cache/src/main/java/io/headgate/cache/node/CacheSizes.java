@@ -1,0 +1,32 @@
+package io.headgate.cache.node;
+
+import com.sun.management.OperatingSystemMXBean;
+import io.headgate.configuration.cache.CacheConfig;
+import java.lang.management.ManagementFactory;
+
+/**
+ * The sizes of the cache on one node. A fleet has one configuration, which must not exhaust its smallest node.
+ *
+ * @param configuredMemoryBytes more than {@code memoryBytes} if the node has reduced it
+ */
+record CacheSizes(long memoryBytes, long configuredMemoryBytes, long maxEntryBytes, long diskBytes) {
+    private static final int DEFAULT_DIVISOR = 16;
+    private static final int MAX_DIVISOR = 4;
+
+    /** Returns the sizes for this machine, or for its container if that has a memory limit. */
+    static CacheSizes of(CacheConfig config) {
+        return of(
+                config,
+                ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize());
+    }
+
+    static CacheSizes of(CacheConfig config, long nodeBytes) {
+        long wanted = config.memoryBytes() > 0
+                ? config.memoryBytes()
+                : Math.min(CacheConfig.MAX_DEFAULT_MEMORY_BYTES, nodeBytes / DEFAULT_DIVISOR);
+        long memory = Math.min(wanted, nodeBytes / MAX_DIVISOR);
+        long largest = Math.min(memory / CacheConfig.MIN_ENTRIES, 1L << 30);
+        long maxEntry = config.maxEntryBytes() > 0 ? Math.min(config.maxEntryBytes(), largest) : largest;
+        return new CacheSizes(memory, wanted, maxEntry, config.diskBytes());
+    }
+}
