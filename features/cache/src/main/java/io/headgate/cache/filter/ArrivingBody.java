@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies a storable body into memory at the endpoint's pace, and stores it if it is complete. Confined to the event loop
- * of its fetch.
+ * Copies a storable body into memory at the endpoint's pace, and stores it if it is complete. Confined to the event
+ * loop of its fetch.
  *
  * <p>A body of unknown length may outgrow the cache. Its only reader is the fetching client, which then gets the rest
  * from a queue, with back-pressure.

@@ -330,7 +330,7 @@ class CacheFilterTest {
 
     @Test
     void anAuthorizationThatTheRouteDerivesIsACredentialButAConstantOneIsNot() throws Exception {
-        serve("cache: true, headers: { request: { set: { authorization: 'Bearer ${header.x-token}' } } }");
+        serve("cache: true, headers: { request: { set: { authorization: { template: 'Bearer ${header.x-token}' } } } }");
         assertThat(status(bed.get("/a", "x-token", "alice"))).isEqualTo("fwd=bypass; detail=authorization");
 
         serve("cache: true, headers: { request: { set: { authorization: 'Bearer ours' } } }");
@@ -361,7 +361,7 @@ class CacheFilterTest {
 
     @Test
     void theKeyHasTheRewrittenTargetAndTheRoutesAdditionButNoIgnoredParameter() throws Exception {
-        serve("rewrite: { path: '/${header.x-dir}/a' }, cache: { key: '${header.x-tenant}', ignore-query: [utm_*] }");
+        serve("rewrite: { path: { template: '/${header.x-dir}/a' } }, cache: { key: '${header.x-tenant}', ignore-query: [utm_*] }");
 
         assertThat(bed.get("/a?q=1", "x-dir", "d", "x-tenant", "t").body()).isEqualTo("v1");
         assertThat(bed.get("/a?q=1&utm_x=2", "x-dir", "d", "x-tenant", "t").body())
@@ -386,7 +386,7 @@ class CacheFilterTest {
 
     @Test
     void eachHitGetsItsOwnCorsHeaders() throws Exception {
-        serve("cache: true, cors: { origins: ['https://a.example', 'https://b.example'] }");
+        serve("cache: true, cors: { allow-origins: ['https://a.example', 'https://b.example'] }");
         bed.get("/a", "origin", "https://a.example");
 
         HttpResponse<String> hit = bed.get("/a", "origin", "https://b.example");
