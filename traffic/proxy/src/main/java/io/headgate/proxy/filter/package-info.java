@@ -42,6 +42,9 @@
  *       the chain allocates nothing unless a request has two listeners, is edited or waits.
  *   <li><b>Only the filter that responds can read the body.</b> So no body is collected before authentication and
  *       limits have passed, and none has to be replayed to an endpoint.
+ *   <li><b>A response that a {@code FetchHandler} takes keeps its forwarder.</b> A cache could send a request of its
+ *       own for each miss, but would then have to imitate the route's retries, timeouts, logs and traces, and relay
+ *       every response that it cannot store.
  *   <li><b>An internal redirect starts afresh.</b> The first route's listeners are completed, which frees what they
  *       hold, and only the last route's filters see the response.
  * </ul>
