@@ -148,8 +148,8 @@ public final class DiskTier implements AutoCloseable {
 
     /** Starts the periodic work. Call it about twice per second. */
     public void maintain() {
-        if (loader.isStuck()) {
-            health.raise(Problem.STUCK, "does not respond. Requests bypass the disk until it does.");
+        if (loader.isStuck() || writer.isStuck()) {
+            health.raise(Problem.STUCK, "does not respond. Responses are cached in memory until it does.");
         } else {
             health.clear(Problem.STUCK);
         }
@@ -219,13 +219,13 @@ public final class DiskTier implements AutoCloseable {
             }
             var notices = new NoticeDirectory(directory.notices());
             try {
-                // If the process exits first, the remaining files have missed removals.
-                notices.post(RemovalNotice.ALL);
+                // If the process exits first, the remaining files will have missed removals.
+                notices.postAll();
             } catch (IOException _) {
                 // The disk may be full, which is one more reason to continue.
             }
             directory.deleteEntries();
-            notices.read(_ -> {});
+            notices.read(Long.MAX_VALUE, _ -> {});
             notices.deleteKnown();
             TierDirectory.deleteIfEmpty(directory.notices());
             Files.deleteIfExists(directory.lock());

@@ -28,6 +28,8 @@ final class EntryFiles {
     /** The limit for the inodes does not apply below this number of files. */
     private static final int FEW_FILES = 16_384;
 
+    private static final long MIB = 1 << 20;
+
     private final TierDirectory directory;
     private final Volume volume;
     private final PurgeLog purges;
@@ -39,6 +41,7 @@ final class EntryFiles {
     private final SequencedSet<EntryName> undeleted = new LinkedHashSet<>();
 
     private long maxBytes;
+    private boolean isFlushing;
 
     // After a failure, writing and indexing wait for the next maintenance run.
     private boolean isWritePaused;
@@ -66,6 +69,20 @@ final class EntryFiles {
         FileIndex index = queue.index();
         index.resize(bytes, Math.max(1, Math.min(byHeap, byInodes)));
         return index;
+    }
+
+    /** Applies the changes that are queued now, including deferred ones, until the deadline. */
+    void flush(FileIndex index, long deadlineNanos) {
+        queue.resumeAll();
+        isFlushing = true;
+        try {
+            int left = queue.changes();
+            while (left > 0 && deadlineNanos - environment.nowNanos() > 0 && applyNext(index)) {
+                left--;
+            }
+        } finally {
+            isFlushing = false;
+        }
     }
 
     /** Applies the oldest change in the queue. Returns false if there is none. */
@@ -131,7 +148,7 @@ final class EntryFiles {
                 index.put(new IndexedFile(name, bytes, old.rewritableAtNanos()));
                 return true;
             }
-            if (old.rewritableAtNanos() - now > 0) {
+            if (!isFlushing && old.rewritableAtNanos() - now > 0) {
                 // In this order, because a deferred save no longer hides the file.
                 removeKey(index, name.keyId());
                 queue.defer(save, old.rewritableAtNanos());
@@ -280,7 +297,8 @@ final class EntryFiles {
 
     private boolean hasRoomFor(long bytes) throws IOException {
         long reserve = volume.reserveBytes();
-        if (volume.free().bytes() - bytes >= reserve) {
+        // Some file systems report no size.
+        if (reserve == 0 || volume.free().bytes() - bytes >= reserve) {
             health.clear(Problem.LOW_SPACE);
             return true;
         }
@@ -288,7 +306,8 @@ final class EntryFiles {
         health.raise(
                 Problem.LOW_SPACE,
                 "is on a file system that is almost full. The cache evicts files and skips writes to keep "
-                        + UnitText.size(reserve) + " free. Free some space, or lower cache.disk.");
+                        + UnitText.size(Math.ceilDiv(reserve, MIB) * MIB)
+                        + " free. Free some space, or lower cache.disk.");
         return false;
     }
 

@@ -136,7 +136,7 @@ final class FileIndex {
         return bytes;
     }
 
-    /** Adds a file, or replaces its key's file while keeping that one's rank. This may evict files, even the new one. */
+    /** Adds a file. It inherits the rank of its key's earlier file. This may evict files, even the new one. */
     void put(IndexedFile file) {
         byUrl.add(file.name());
         IndexedFile replaced = byKey.asMap().put(file.name().keyId(), file);

@@ -11,8 +11,8 @@ import java.util.Collections;
 import java.util.Iterator;
 
 /**
- * Finds the files that can never be served again, because they are purged, expired or damaged. A pass reads the metadata
- * of every file at a fixed pace. Purges during a pass cause one more. Confined to the writer.
+ * Finds the files that can never be served again, because they are purged, expired or damaged. A pass reads the
+ * metadata of every file at a fixed pace. Purges during a pass cause one more. Confined to the writer.
  */
 final class FileSweep {
     private final TierDirectory directory;

@@ -22,6 +22,9 @@ final class NoticeDirectory {
     /** More than any notice that a process writes. */
     private static final int MAX_FILE_BYTES = 4 * DiskLimits.NOTICE_BYTES;
 
+    /** The age at which a temporary file is no longer being written. */
+    private static final long ABANDONED_MILLIS = 60_000;
+
     private final Path directory;
 
     /** The files that this process has written or read. */
@@ -42,8 +45,13 @@ final class NoticeDirectory {
         known.add(name);
     }
 
+    /** Posts an empty file, which needs no space and counts as {@link RemovalNotice#ALL}. */
+    void postAll() throws IOException {
+        TierDirectory.create(directory, UUID.randomUUID().toString(), _ -> {});
+    }
+
     /** Passes on the notices that are new to this process. */
-    void read(Consumer<RemovalNotice> receiver) throws IOException {
+    void read(long nowMillis, Consumer<RemovalNotice> receiver) throws IOException {
         List<String> names = TierDirectory.list(directory);
         known.retainAll(new HashSet<>(names));
         for (String name : names) {
@@ -52,7 +60,11 @@ final class NoticeDirectory {
             }
             Path file = directory.resolve(name);
             try {
-                if (!name.endsWith(TierDirectory.TEMPORARY_SUFFIX)) {
+                if (name.endsWith(TierDirectory.TEMPORARY_SUFFIX)) {
+                    if (Files.getLastModifiedTime(file).toMillis() > nowMillis - ABANDONED_MILLIS) {
+                        continue;
+                    }
+                } else {
                     receiver.accept(
                             Files.size(file) > MAX_FILE_BYTES
                                     ? RemovalNotice.ALL
@@ -65,7 +77,7 @@ final class NoticeDirectory {
         }
     }
 
-    /** Deletes the notices that have been read or posted, and the temporary files that the last read has found. */
+    /** Deletes the notices that have been read or posted, and abandoned temporary files. */
     void deleteKnown() throws IOException {
         for (String name : known) {
             Files.deleteIfExists(directory.resolve(name));

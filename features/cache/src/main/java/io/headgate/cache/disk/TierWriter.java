@@ -21,6 +21,9 @@ final class TierWriter {
     /** The lock may be busy for this many maintenance runs before that is a problem: its holder may be stopping. */
     private static final int QUIET_LOCK_ATTEMPTS = 6;
 
+    /** A writer that is this late for its maintenance run is reported as stuck. */
+    private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private enum Role {
         /** Reads the files of the previous process, and queues its own changes. Ends with {@link #takeOver}. */
         SUCCESSOR,
@@ -53,6 +56,7 @@ final class TierWriter {
 
     private volatile boolean isHandingOver;
     private volatile boolean isLeaving;
+    private volatile long dueSinceNanos;
     private volatile long maxBytes;
     private volatile Consumer<String> removedElsewhere = _ -> {};
 
@@ -74,6 +78,7 @@ final class TierWriter {
         this.health = health;
         this.environment = environment;
         role = isSuccessor ? Role.SUCCESSOR : Role.CANDIDATE;
+        dueSinceNanos = environment.nowNanos();
         notices = new NoticeDirectory(directory.notices());
     }
 
@@ -83,6 +88,10 @@ final class TierWriter {
 
     boolean isReadable() {
         return !isLeaving && role != Role.EXCLUDED;
+    }
+
+    boolean isStuck() {
+        return isMaintenanceDue.get() && environment.nowNanos() - dueSinceNanos >= STUCK_NANOS;
     }
 
     boolean isClosed() {
@@ -121,7 +130,10 @@ final class TierWriter {
     }
 
     void maintain() {
-        isMaintenanceDue.set(true);
+        if (!isMaintenanceDue.get()) {
+            dueSinceNanos = environment.nowNanos();
+            isMaintenanceDue.set(true);
+        }
         wake();
     }
 
@@ -181,6 +193,7 @@ final class TierWriter {
 
     private void runRound() {
         isScheduled.set(false);
+        boolean isDue = isMaintenanceDue.getAndSet(false);
         if (role == Role.RELEASED) {
             postUnfinished();
             return;
@@ -189,7 +202,7 @@ final class TierWriter {
             queue.takeUnfinished();
             return;
         }
-        if (isMaintenanceDue.getAndSet(false)) {
+        if (isDue) {
             runMaintenance();
         }
         if (ownership == null) {
@@ -218,9 +231,12 @@ final class TierWriter {
             if (role == Role.CANDIDATE || role == Role.EXCLUDED) {
                 acquire();
             } else {
-                notices.read(this::apply);
+                readNotices();
             }
-            post(queue.takeAnnouncements());
+            RemovalNotice announcements = queue.takeAnnouncements();
+            if (!post(announcements)) {
+                announcements.urls().forEach(queue::announce);
+            }
             if (ownership != null) {
                 maintainFiles(ownership);
             }
@@ -252,7 +268,7 @@ final class TierWriter {
         try {
             var files = new EntryFiles(directory, purges, queue, health, environment);
             // The previous owner has posted its last notice before it unlocked.
-            notices.read(this::apply);
+            readNotices();
             ownership = new Ownership(lock, files, new FileSweep(directory, purges, health, environment));
             role = Role.OWNER;
             lockAttempts = 0;
@@ -279,6 +295,10 @@ final class TierWriter {
         owned.sweep().step(index, owned.files());
     }
 
+    private void readNotices() throws IOException {
+        notices.read(environment.wallClockMillis().getAsLong(), this::apply);
+    }
+
     private void apply(RemovalNotice notice) {
         if (notice.removesAll()) {
             queue.removeAll();
@@ -291,29 +311,21 @@ final class TierWriter {
         }
     }
 
-    private void post(RemovalNotice notice) {
+    private boolean post(RemovalNotice notice) {
         try {
             if (!notice.isEmpty() && role != Role.EXCLUDED) {
                 notices.post(notice);
             }
+            return true;
         } catch (IOException e) {
             health.fail(Problem.WRITE, e);
-            notice.urls().forEach(queue::announce);
+            return false;
         }
     }
 
     private void flush(long deadlineNanos) {
-        if (ownership == null) {
-            return;
-        }
-        FileIndex index = ownership.files().index(maxBytes);
-        queue.resumeAll();
-        // Changes that arrive meanwhile do not prolong the flush.
-        int left = queue.changes();
-        while (left > 0
-                && deadlineNanos - environment.nowNanos() > 0
-                && ownership.files().applyNext(index)) {
-            left--;
+        if (ownership != null) {
+            ownership.files().flush(ownership.files().index(maxBytes), deadlineNanos);
         }
     }
 
@@ -330,8 +342,14 @@ final class TierWriter {
     }
 
     private void postUnfinished() {
-        post(queue.takeAnnouncements());
-        post(queue.takeUnfinished());
+        boolean isAnnounced = post(queue.takeAnnouncements());
+        if (!post(queue.takeUnfinished()) || !isAnnounced) {
+            try {
+                notices.postAll();
+            } catch (IOException e) {
+                health.fail(Problem.WRITE, e);
+            }
+        }
     }
 
     private void unlock() {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The changes that the files do not have yet: the latest of each key and URL, in order. A change stays here until the
- * writer has completed it, and hides the files that it affects. Guarded by {@code this}, which is never held during I/O.
+ * writer has completed it, and hides the files that it affects. Guarded by {@code this}; performs no I/O.
  *
  * <p>The queue also holds the current index, because it replaces both when more removals wait than it may remember.
  */
@@ -68,7 +68,7 @@ final class WriteQueue {
 
     private final SequencedMap<Target, Change> ready = new LinkedHashMap<>();
 
-    /** Saves that wait until their key may be written again. Such a key has no file, and no change in {@link #ready}. */
+    /** Saves that wait until their key may be written again. Such a key has no file and no other change. */
     private final SequencedMap<Long, Deferred> deferred = new LinkedHashMap<>();
 
     private final Map<Long, Integer> savesByUrl = new HashMap<>();
