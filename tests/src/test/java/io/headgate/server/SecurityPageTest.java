@@ -101,6 +101,10 @@ class SecurityPageTest {
                     "ExposureGuardTest aSharedConfigurationExposesOnlyWhatTheNodeLists"),
             entry("A static root that", "ExposureGuardTest aRootThatContainsTheDataDirectoryIsRejected"),
             entry("No static root", "ExposureGuardTest nothingInTheDataDirectoryIsExposed"),
+            entry(
+                    "A shared configuration can name no file of",
+                    "ExposureGuardTest noKeyOfASharedConfigurationReachesTheResponseCache"),
+            entry("Cached responses on disk", "DiskTierTest onlyTheOwnerCanAccessTheFiles"),
             entry("A static root or", "ExposureGuardTest aConfiguredKeyOrTokenIsNeverServed"),
             entry("The handover socket", "ExposureGuardTest theHandoverSocketIsNeitherAnEndpointNorAListener"),
             entry("A shared configuration's health", "AllowedDirectoriesTest checkCommandsRunFromTheseDirectoriesOnly"),

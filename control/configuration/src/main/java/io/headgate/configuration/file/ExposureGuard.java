@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Applies an {@link ExposurePolicy} to the static roots, error pages and Unix sockets of a configuration. Paths are
@@ -20,6 +21,9 @@ import java.util.Set;
 public final class ExposureGuard {
     /** The names of {@code HandoverSocket}, whose directory is also the usual one for a service's listeners. */
     private static final String HANDOVER_SOCKET = "handover-[0-9]+(\\..*)?";
+
+    /** The directory of the response cache in a data directory. */
+    private static final String CACHE_DIRECTORY = "cache";
 
     /** As many symbolic links as Linux follows in one path. */
     private static final int MAX_LINKS = 40;
@@ -58,7 +62,7 @@ public final class ExposureGuard {
             return reject(value, outside(directory, allowed));
         }
         Path real = resolved(directory);
-        for (Path data : policy.dataDirectories()) {
+        for (Path data : privateDirectories()) {
             if (resolved(data).startsWith(real)) {
                 return reject(
                         value,
@@ -131,6 +135,13 @@ public final class ExposureGuard {
         return true;
     }
 
+    /** Returns whether a path leads into the response cache, whose files hold responses and the record of purges. */
+    public boolean isInCache(Path path) {
+        return cacheDirectories()
+                .map(ExposureGuard::target)
+                .anyMatch(cache -> target(path).startsWith(cache));
+    }
+
     /** Returns whether a path leads to a key that the node file names. */
     public boolean isOwnKey(Path file) {
         return policy.secrets().stream().map(ExposureGuard::resolved).anyMatch(resolved(file)::equals);
@@ -164,13 +175,23 @@ public final class ExposureGuard {
     }
 
     private boolean isOutsideData(Path path, YamlValue value) {
-        Path data = policy.dataDirectories().stream()
+        Path data = privateDirectories().stream()
                 .filter(directory -> resolved(path).startsWith(resolved(directory)))
                 .findFirst()
                 .orElse(null);
         return data == null
                 ? isOutsideBackups(path, value)
                 : reject(value, path + " is inside the data directory " + data + ". Use another directory.");
+    }
+
+    /** The cache may be a link to another disk. */
+    private List<Path> privateDirectories() {
+        return Stream.concat(policy.dataDirectories().stream(), cacheDirectories())
+                .toList();
+    }
+
+    private Stream<Path> cacheDirectories() {
+        return policy.dataDirectories().stream().map(data -> data.resolve(CACHE_DIRECTORY));
     }
 
     private static String outside(Path path, AllowedDirectories allowed) {

@@ -341,7 +341,7 @@ public record ReferencedFiles(
             case Lookup.Forbidden(var reason) -> throw new IllegalArgumentException(reason);
             case Lookup.NotCarried _ -> {
                 Path path = zoneFile.resolveSibling(name).normalize();
-                if (carried.holds(path) || exposure.isOwnKey(path)) {
+                if (carried.holds(path) || exposure.isOwnKey(path) || (isFromOthers && exposure.isInCache(path))) {
                     throw new IllegalArgumentException(path + " is private to the node, and cannot be included");
                 }
                 yield path;
@@ -493,6 +493,9 @@ public record ReferencedFiles(
         Path path = resolve(value);
         if (path == null || !exposure.isOutsideBackups(path, value)) {
             return null;
+        }
+        if (isFromOthers && exposure.isInCache(path)) {
+            return value.error(Kind.FILE, path + " is inside the directory of the response cache. Use another one.");
         }
         return bounds == null || bounds.hold(path, value.at())
                 ? path

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -100,6 +101,35 @@ class ExposureGuardTest {
     void aRootThatContainsTheDataDirectoryIsRejected() throws IOException {
         assertRejected(standalone(ROOT, "state"), "contains the data directory");
         assertRejected(standalone(LINK_TARGET, "state"), "contains the data directory");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void noKeyOfASharedConfigurationReachesTheResponseCache(boolean isLink) throws IOException {
+        Path cacheDirectory = folder.resolve("state/data/cache");
+        String path = isLink ? "private" : "state/data/cache";
+        if (isLink) {
+            Files.createSymbolicLink(cacheDirectory, folder.resolve(path));
+        } else {
+            Files.createFile(Files.createDirectory(cacheDirectory).resolve("page"));
+        }
+        Files.writeString(folder.resolve("www/zone"), "$INCLUDE ../" + path + "/page\n");
+        var policy = new ExposurePolicy(null, List.of(folder.resolve("state/data")), List.of(), null);
+        Function<String, ConfigResult> read = use ->
+                ConfigReader.read(document(use, path), files().within(null).exposing(policy));
+        String respond = ROUTE.formatted("respond: { status: 200 }");
+        String zone = respond + "dns: { bind: '127.0.0.1:53', zones: { example.com: { file: FILE } } }";
+
+        uses().forEach(use -> assertRejected(read.apply(use), "the data directory"));
+        for (String use : List.of(
+                respond + "access-log: { path: PATH/page }",
+                respond + "maps: { m: { from: '${path}', file: PATH/page } }",
+                respond + "authenticators: { a: { basic: { file: PATH/page } } }",
+                respond + "pools: { app: { tls: { ca: PATH/page }, endpoints: ['a:1'] } }",
+                zone.replace("FILE", "PATH/page"))) {
+            assertRejected(read.apply(use), "is inside the directory of the response cache");
+        }
+        assertRejected(read.apply(zone.replace("FILE", "www/zone")), "is private to the node");
     }
 
     @Test
