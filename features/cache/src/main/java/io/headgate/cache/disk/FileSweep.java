@@ -35,7 +35,7 @@ final class FileSweep {
     }
 
     /** Continues the pass, or starts one if it is due. */
-    void step(FileIndex index, EntryFiles files) {
+    void step(FileIndex index, TierFiles files) {
         if (!index.isComplete()) {
             return;
         }

@@ -37,7 +37,7 @@ final class TierWriter {
         CLOSED
     }
 
-    private record Ownership(TierLock lock, EntryFiles files, FileSweep sweep) {}
+    private record Ownership(TierLock lock, TierFiles files, FileSweep sweep) {}
 
     private final TierDirectory directory;
     private final PurgeLog purges;
@@ -208,7 +208,7 @@ final class TierWriter {
         if (ownership == null) {
             return;
         }
-        EntryFiles files = ownership.files();
+        TierFiles files = ownership.files();
         FileIndex index = files.index(maxBytes);
         int changes = 0;
         while (changes < ROUND_CHANGES && !isLeaving && files.applyNext(index)) {
@@ -266,7 +266,7 @@ final class TierWriter {
             return;
         }
         try {
-            var files = new EntryFiles(directory, purges, queue, health, environment);
+            var files = new TierFiles(directory, purges, queue, health, environment);
             // The previous owner has posted its last notice before it unlocked.
             readNotices();
             ownership = new Ownership(lock, files, new FileSweep(directory, purges, health, environment));

@@ -330,7 +330,8 @@ class CacheFilterTest {
 
     @Test
     void anAuthorizationThatTheRouteDerivesIsACredentialButAConstantOneIsNot() throws Exception {
-        serve("cache: true, headers: { request: { set: { authorization: { template: 'Bearer ${header.x-token}' } } } }");
+        serve(
+                "cache: true, headers: { request: { set: { authorization: { template: 'Bearer ${header.x-token}' } } } }");
         assertThat(status(bed.get("/a", "x-token", "alice"))).isEqualTo("fwd=bypass; detail=authorization");
 
         serve("cache: true, headers: { request: { set: { authorization: 'Bearer ours' } } }");
@@ -361,7 +362,8 @@ class CacheFilterTest {
 
     @Test
     void theKeyHasTheRewrittenTargetAndTheRoutesAdditionButNoIgnoredParameter() throws Exception {
-        serve("rewrite: { path: { template: '/${header.x-dir}/a' } }, cache: { key: '${header.x-tenant}', ignore-query: [utm_*] }");
+        serve(
+                "rewrite: { path: { template: '/${header.x-dir}/a' } }, cache: { key: '${header.x-tenant}', ignore-query: [utm_*] }");
 
         assertThat(bed.get("/a?q=1", "x-dir", "d", "x-tenant", "t").body()).isEqualTo("v1");
         assertThat(bed.get("/a?q=1&utm_x=2", "x-dir", "d", "x-tenant", "t").body())

@@ -21,7 +21,7 @@ import java.util.SequencedSet;
  * Writes, deletes and indexes the files of a directory whose lock this process holds, and keeps space free on its file
  * system. Confined to the writer.
  */
-final class EntryFiles {
+final class TierFiles {
     /** The files that are deleted between two changes, when many are due. */
     private static final int DELETE_BATCH = 256;
 
@@ -50,7 +50,7 @@ final class EntryFiles {
     /** Whether files are being evicted because the file system is almost full. */
     private boolean isFreeing;
 
-    EntryFiles(
+    TierFiles(
             TierDirectory directory, PurgeLog purges, WriteQueue queue, TierHealth health, DiskEnvironment environment)
             throws IOException {
         this.directory = directory;
