@@ -34,7 +34,8 @@ public final class ResponseRules {
     private static final Pattern CONTENT_RANGE = Pattern.compile("bytes ([0-9]{1,18})-([0-9]{1,18})/([0-9]{1,18})");
 
     /** These describe the stored bytes or select them, so a 304 does not replace them (RFC 9111, section 3.2). */
-    private static final Set<String> KEPT_ON_REFRESH = Set.of("content-encoding", "etag", "vary");
+    private static final Set<String> KEPT_ON_REFRESH =
+            Set.of("content-encoding", "content-range", "content-md5", "content-digest", "etag", "vary");
 
     private final Set<IgnoredHeader> ignored;
     private final FreshnessRules freshnessRules;

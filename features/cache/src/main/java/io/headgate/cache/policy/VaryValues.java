@@ -12,8 +12,8 @@ import java.util.stream.Stream;
  * Appends the values of the request headers that select a variant to a cache key (RFC 9111, section 4.1). Allocates
  * only for headers that the route's edits add.
  *
- * <p>A header is written as its lines joined by {@code ", "}, after a colon unless it is absent, and before a line
- * feed. Header values cannot contain the separators, so different requests cannot produce the same bytes by accident.
+ * <p>A header is written as its name, a colon and its lines joined by {@code ", "} unless it is absent, and a line
+ * feed. Values cannot contain control characters, so different requests cannot produce the same bytes by accident.
  */
 public final class VaryValues {
     /** The codings that clients list in practice. A list of only these is written as a set. */
@@ -31,6 +31,10 @@ public final class VaryValues {
     public static void append(ByteSink key, List<String> names, RequestHead request, HeaderEdits requestEdits) {
         for (int n = 0; n < names.size(); n++) {
             String name = names.get(n);
+            // The endpoint may change its Vary while variants of the earlier one are still stored.
+            for (int i = 0; i < name.length(); i++) {
+                key.put(name.charAt(i));
+            }
             int start = key.length();
             boolean hasAliases = appendReceived(key, name, request, requestEdits);
             List<HeaderEdits.Field> added = requestEdits.headers();

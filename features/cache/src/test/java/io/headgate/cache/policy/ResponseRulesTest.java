@@ -294,7 +294,9 @@ class ResponseRulesTest {
                 "Date: <-100> | ETag: W/\"a\" | Content-Encoding: gzip | Vary: Origin, Accept"
                         + " | A: 1 | A: 2 | B: 1 | X-Accel-Expires: 9");
         ResponseHead update = response(
-                304, "ETag: \"a\" | Content-Encoding: br | Content-Length: 0 | Vary: Origin | a: 3 | " + FRESH);
+                304,
+                "ETag: \"a\" | Content-Encoding: br | Content-MD5: e | Content-Length: 0 | Vary: Origin | a: 3 | "
+                        + FRESH);
         StoredHead head = headOf(DEFAULT.refresh(old, update, false, NOW + 50_000, NOW + 50_000));
         assertThat(served(head, WHOLE, 3))
                 .isEqualTo(

@@ -55,6 +55,11 @@ class VaryValuesTest {
         assertThat(key("Cookie: own-id=2", edits, "cookie")).isEqualTo(key("", HeaderEdits.NONE, "cookie"));
     }
 
+    @Test
+    void theSameValueInAnotherHeaderIsAnotherVariant() {
+        assertThat(key("A: 1", HeaderEdits.NONE, "a")).isNotEqualTo(key("B: 1", HeaderEdits.NONE, "b"));
+    }
+
     @HegelTest
     void keysAreEqualExactlyIfAllValuesAre(TestCase tc) {
         Generator<String> headers = lists(sampledFrom("A:", "A: 1", "A: :", "A: 1, 1", "B:", "B: 1", "B: :", "C: 1"))
