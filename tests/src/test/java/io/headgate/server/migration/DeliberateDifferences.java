@@ -70,6 +70,7 @@ final class DeliberateDifferences {
                 || (FORWARDING.matcher(name).matches() && before.isEmpty())
                 || (name.equals("request SERVER_NAME") && before.isEmpty())
                 || (name.equals("response www-authenticate") && after.equals(before + ", charset=\"UTF-8\""))
+                || (name.matches("response (cache-status|age)") && imported.containsKey("response cache-status"))
                 || isHeaderForAuthService(key, imported, before, after)
                 || isUncachedRejection(name, imported)
                 || (name.equals("response cache-control") && isKeptPrivate(before, after))

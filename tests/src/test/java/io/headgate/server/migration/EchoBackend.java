@@ -40,6 +40,12 @@ final class EchoBackend extends ChannelInitializer<Channel> {
     static final String ID_HEADER = "probe-id";
     /** Selects the status. 302 and 401 come with a {@code Location}, and 201 with a cookie and caching headers. */
     static final String STATUS_HEADER = "probe-status";
+    /** Puts the probe's id into the body, which shows the request for which a cached response was generated. */
+    static final String NUMBERED_HEADER = "probe-numbered";
+
+    /** Starts the name of a request header that the response gets under the rest of the name. */
+    private static final String ADDED_PREFIX = "probe-add-";
+
     /** The example in RFC 6455. */
     static final String WEBSOCKET_KEY = "dGhlIHNhbXBsZSBub25jZQ==";
 
@@ -87,7 +93,10 @@ final class EchoBackend extends ChannelInitializer<Channel> {
             return upgrade;
         }
         int status = Integer.parseInt(headers.getOrDefault(STATUS_HEADER, "200"));
-        FullHttpResponse response = response(status, "echo\n" + PADDING);
+        String number = headers.containsKey(NUMBERED_HEADER) ? " " + headers.get(ID_HEADER) : "";
+        FullHttpResponse response = response(status, "echo" + number + "\n" + PADDING);
+        headers.subMap(ADDED_PREFIX, ADDED_PREFIX + Character.MAX_VALUE)
+                .forEach((name, value) -> response.headers().add(name.substring(ADDED_PREFIX.length()), value));
         if (status == 302 || status == 401) {
             response.headers().add("location", "http://" + headers.getOrDefault("host", "backend") + "/moved");
         } else if (status == 201) {

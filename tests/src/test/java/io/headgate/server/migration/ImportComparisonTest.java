@@ -20,8 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Compares the configurations in this package's resources with real nginx, HAProxy and Caddy. The case {@code typical}
- * of each server runs at the default level. Requires root.
+ * Compares the configurations in this package's resources with real nginx, HAProxy and Caddy. The cases named
+ * {@code typical} or {@code cache} run at the default level. Requires root.
  */
 @Tag("system-proxy")
 @Timeout(360)
@@ -37,7 +37,7 @@ final class ImportComparisonTest {
     }
 
     static Stream<Path> typicalCases() throws IOException {
-        return allCases().stream().filter(directory -> directory.endsWith("typical"));
+        return allCases().stream().filter(directory -> directory.endsWith("typical") || directory.endsWith("cache"));
     }
 
     @ParameterizedTest(allowZeroInvocations = true)

@@ -1,6 +1,7 @@
 package io.headgate.server.migration;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -20,6 +21,20 @@ record ImportProbe(
         ProbeCertificate certificate) {
     static ImportProbe get(ProbeListener listener, String host, String target) {
         return new ImportProbe(listener, host, "GET", target, Map.of(), 0, "", ProbeCertificate.NONE);
+    }
+
+    /** Parses a line such as {@code GET example.com/a | Cookie: b=1}. The probe asks for a numbered response. */
+    static ImportProbe parse(ProbeListener listener, String line) {
+        List<String> parts = List.of(line.split(" \\| ", -1));
+        String[] start = parts.getFirst().split(" |(?=/)", 3);
+        ImportProbe probe = get(listener, start[1], start[2])
+                .withBody(start[0], start[0].equals("POST") ? 1 : 0)
+                .withHeader(EchoBackend.NUMBERED_HEADER, "1");
+        for (String header : parts.subList(1, parts.size())) {
+            String[] field = header.split(": ", 2);
+            probe = probe.withHeader(field[0], field[1]);
+        }
+        return probe;
     }
 
     ImportProbe withBody(String newMethod, int bytes) {

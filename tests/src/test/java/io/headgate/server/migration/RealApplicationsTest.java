@@ -180,6 +180,34 @@ final class RealApplicationsTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void phpPagesAreCachedExceptForUsers(Front front) throws Exception {
+        Path blog = Files.createDirectories(directory.resolve("cached/blog"));
+        Files.writeString(blog.resolve("index.php"), """
+                <?php
+                $counter = __DIR__ . '/runs-' . $_SERVER['SERVER_PORT'];
+                file_put_contents($counter, 'x', FILE_APPEND);
+                echo strlen(file_get_contents($counter)), ' ', $_SERVER['REQUEST_URI'], ' ';
+                echo $_COOKIE['blog_logged_in'] ?? 'guest';
+                """);
+        List<String> pages = new ArrayList<>();
+        for (String visit :
+                List.of("a -", "a theme=dark", "a blog_logged_in=ada", "b blog_logged_in=ada", "b -", "a -")) {
+            String[] parts = visit.split(" ", 2);
+            pages.add(curl(front, "/blog/" + parts[0], "-H", "Cookie: " + parts[1], "-w", " %header{x-cache}"));
+        }
+
+        assertThat(pages)
+                .containsExactly(
+                        "1 /blog/a guest MISS",
+                        "1 /blog/a guest HIT",
+                        "2 /blog/a ada BYPASS",
+                        "3 /blog/b ada BYPASS",
+                        "4 /blog/b guest MISS",
+                        "1 /blog/a guest HIT");
+    }
+
     /** git sends a pack of more than 1 MiB in chunks. */
     @ParameterizedTest
     @EnumSource

@@ -43,7 +43,7 @@ final class SandboxedComparison {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
     private static final int CONCURRENT_PROBES = 4;
     private static final Set<String> NOT_CONFIGURATION =
-            Set.of("SOURCE", "ENV", "PATHS", "CREDENTIALS", "UNHEALTHY", "DOWN", "headgate.yaml");
+            Set.of("SOURCE", "ENV", "PATHS", "SEQUENCE", "CREDENTIALS", "UNHEALTHY", "DOWN", "headgate.yaml");
 
     private final Path directory;
     private final SourceServer server;
@@ -130,7 +130,13 @@ final class SandboxedComparison {
         if (!awaitStart(original, log, backendPorts)) {
             return new Result(Verdict.BROKEN, server.name() + " did not start\n" + Files.readString(log));
         }
-        List<ImportProbe> probes = generator.probes(listeners(imported, backendPorts), requests);
+        List<ProbeListener> listeners = listeners(imported, backendPorts);
+        List<ImportProbe> probes = isSequence()
+                ? optionalLines(directory.resolve("SEQUENCE")).stream()
+                        .filter(line -> !line.startsWith("#"))
+                        .map(line -> ImportProbe.parse(listeners.getFirst(), line))
+                        .toList()
+                : generator.probes(listeners, requests);
         List<ProbeClient.Response> responses = send(probes);
         boolean mirrors = !source.find("(?m)^\\s*mirror /").isEmpty();
         if (mirrors) {
@@ -161,6 +167,10 @@ final class SandboxedComparison {
             }
         }
         return judge(imported, translation.err(), probes, before, outcomes(responses));
+    }
+
+    private boolean isSequence() {
+        return Files.exists(directory.resolve("SEQUENCE"));
     }
 
     /** Headgate is ready before its local CA has issued the certificates. */
@@ -338,7 +348,8 @@ final class SandboxedComparison {
                 probes.stream().map(ImportProbe::certificate).distinct().toList());
         return IntStream.range(0, probes.size())
                 .boxed()
-                .gather(Gatherers.mapConcurrent(CONCURRENT_PROBES, id -> client.send(probes.get(id), id)))
+                .gather(Gatherers.mapConcurrent(
+                        isSequence() ? 1 : CONCURRENT_PROBES, id -> client.send(probes.get(id), id)))
                 .toList();
     }
 

@@ -12,6 +12,9 @@
  *   <li>{@code root/}: copied to {@code /}, for files that the configuration names by absolute path.
  *   <li>{@code ENV}: environment variables, one {@code NAME=value} per line.
  *   <li>{@code PATHS}: further request targets, one per line.
+ *   <li>{@code SEQUENCE}: requests that are sent in order to the first listener, in place of generated ones. A case
+ *       with a cache needs it. A line is {@code GET example.com/a | Cookie: b=1}; {@code probe-status} and {@code
+ *       probe-add-NAME} shape the backend's response, whose body names the request.
  *   <li>{@code CREDENTIALS}: one {@code name:password} per line. Every request is also sent with each of them.
  *   <li>{@code UNHEALTHY}: addresses whose HTTP health checks fail, one {@code host:port} per line.
  *   <li>{@code DOWN}: addresses that refuse connections, in the same form.

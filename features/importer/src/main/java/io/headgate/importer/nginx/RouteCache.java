@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  */
 final class RouteCache {
     /** The variables that every cache key of Headgate depends on, apart from the query. */
-    private static final Pattern IN_EVERY_KEY = Pattern.compile("scheme|method|host|authority|(decoded-)?path|#.*");
+    private static final Pattern IN_EVERY_KEY = Pattern.compile("scheme|method|host|port|authority|(decoded-)?path|#.*");
 
     private static final Pattern WHOLE_QUERY = Pattern.compile("uri|[?&]?query");
     private static final String SET_COOKIE = "$upstream_http_set_cookie";

@@ -129,7 +129,7 @@ final class NginxCacheTest extends NginxImportFixture {
                     location /a { proxy_cache a; %s }
                     location /b { uwsgi_cache b; uwsgi_cache_key $request_uri; uwsgi_pass 10.0.0.1:3031; }
                 }
-                """.formatted(PASS))).contains("cache: memory: 281MiB disk: 1124MiB");
+                """.formatted(PASS))).contains("cache: memory: 280MiB disk: 1124MiB");
     }
 
     @Test

@@ -50,7 +50,8 @@ public final class CacheZones {
             return;
         }
         long disk = used.stream().map(CacheZones::bytes).reduce(0L, (a, b) -> Math.min(a + b, MAX_ZONE_BYTES));
-        long memory = Math.clamp(disk / MIB / 4 * MIB, MIN_MEMORY_BYTES, MAX_MEMORY_BYTES);
+        long step = CacheConfig.MIN_ENTRIES * MIB;
+        long memory = Math.clamp(disk / 4 / step * step, MIN_MEMORY_BYTES, MAX_MEMORY_BYTES);
         OutputMap cache =
                 document.map(CacheConfig.KEY).put("memory", Units.size(memory)).put("disk", Units.size(disk));
         for (NginxDirective zone : used) {
