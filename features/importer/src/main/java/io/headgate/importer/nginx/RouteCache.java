@@ -22,7 +22,8 @@ import java.util.stream.Stream;
  */
 final class RouteCache {
     /** The variables that every cache key of Headgate depends on, apart from the query. */
-    private static final Pattern IN_EVERY_KEY = Pattern.compile("scheme|method|host|port|authority|(decoded-)?path|#.*");
+    private static final Pattern IN_EVERY_KEY =
+            Pattern.compile("scheme|method|host|port|authority|(decoded-)?path|#.*");
 
     private static final Pattern WHOLE_QUERY = Pattern.compile("uri|[?&]?query");
     private static final String SET_COOKIE = "$upstream_http_set_cookie";
@@ -48,14 +49,14 @@ final class RouteCache {
     void addTo(OutputMap route) {
         scope.use(module + "_cache").ifPresent(directive -> {
             try {
-                translate(directive).ifPresent(cache -> route.put("cache", cache));
+                translate(directive, route).ifPresent(cache -> route.put("cache", cache));
             } catch (UntranslatableException e) {
                 e.directive().entry().unsupported(e.advice() + " Routes that depend on it have no cache.");
             }
         });
     }
 
-    private Optional<OutputMap> translate(NginxDirective directive) {
+    private Optional<OutputMap> translate(NginxDirective directive, OutputMap route) {
         ValueTemplate name = lookups.fixed(request, directive, value(directive, directive.arg(0)));
         if (!name.isLiteral()) {
             throw new UntranslatableException(directive, "Select the zone with a map of fixed names.");
@@ -76,6 +77,9 @@ final class RouteCache {
         conditions.forEach((value, condition) -> TextConditions.requireTestable(request, condition, value));
         if (conditions.size() > MAX_CONDITIONS) {
             throw new UntranslatableException(directive, "A cache has at most " + MAX_CONDITIONS + " conditions.");
+        }
+        if (route.has("accel-redirect")) {
+            checkAccelRedirect(directive);
         }
         OutputMap key = key(directive);
 
@@ -102,6 +106,18 @@ final class RouteCache {
             }
         });
         return Optional.of(cache);
+    }
+
+    /** nginx never stores a response with X-Accel-Redirect, with which an endpoint may authorise a download. */
+    private void checkAccelRedirect(NginxDirective directive) {
+        String difference = "Headgate also stores responses with X-Accel-Redirect";
+        request.server.accelTarget().ifPresent(location -> {
+            throw new UntranslatableException(
+                    directive,
+                    difference + ", which may protect " + location.lastArg() + ". Where the endpoint sends none, add"
+                            + " that header to " + module + "_ignore_headers.");
+        });
+        directive.entry().differs(difference + ".");
     }
 
     /** Expands an argument to exactly the text that nginx has, or fails. */
