@@ -14,6 +14,13 @@ import org.junit.jupiter.api.Test;
 class SecurityPageTest {
     /** The test class and method of each guarantee, by its first words. */
     private static final Map<String, String> TESTS = Map.ofEntries(
+            entry(
+                    "The cache neither serves nor stores",
+                    "CacheFilterTest aBypassingRequestNeitherGetsNorReplacesAnEntry"),
+            entry(
+                    "A cached response needs",
+                    "CachedRoutesTest usersBypassTheCacheUnlessAllowedAndHitsStillNeedAuthentication"),
+            entry("A stored response has no", "CacheFilterTest onlyTheFetchingClientGetsAnIgnoredCookie"),
             entry("A join token", "EnrolmentStateTest aTokenNeedsItsSecretAndExpires"),
             entry("A joining machine", "ClusterEnrolmentTest tokensAndRolesLimitWhatAMachineMayDoUntilItIsRemoved"),
             entry("A plain node cannot", "ClusterEnrolmentTest tokensAndRolesLimitWhatAMachineMayDoUntilItIsRemoved"),

@@ -46,6 +46,8 @@ class HttpStatusesPageTest {
 
     /** The responses whose status and reason do not meet as literals in one call. */
     private static final List<String> COMPOSED = List.of(
+            "0 fill-failed",
+            "500 cache-unreadable",
             "configured respond",
             "configured redirect",
             "configured error-page",

@@ -144,7 +144,7 @@ final class BodyTransfer implements ResponseSource {
             body.read(position, chunk.internalNioBuffer(0, length));
         } catch (IOException _) {
             chunk.release();
-            out.fail("cache-error");
+            out.fail("cache-unreadable");
             return null;
         }
         position += length;
@@ -212,7 +212,7 @@ final class BodyTransfer implements ResponseSource {
             if (end == UNKNOWN && progress != null && progress.state() == BodyProgress.State.COMPLETE) {
                 out.end();
             } else {
-                out.fail("truncated");
+                out.fail("fill-failed");
             }
         }
     }

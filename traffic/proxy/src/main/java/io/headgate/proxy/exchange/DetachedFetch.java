@@ -128,7 +128,7 @@ final class DetachedFetch implements Downstream, FetchHandler.Fetch {
     public void cancel() {
         if (lastCall() != null) {
             isPaused = false;
-            worker.loop().execute(() -> exchange.cancel("cancelled", /* localStatus= */ 0));
+            worker.loop().execute(() -> exchange.cancel("client-gone", /* localStatus= */ 0));
         }
     }
 
