@@ -3,14 +3,20 @@ package io.headgate.server.traffic;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.configuration.compile.PersistenceSecretSource;
+import io.headgate.configuration.compile.SnapshotCompiler;
+import io.headgate.proxy.Proxy;
+import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.stats.CanaryRouteStats;
 import io.headgate.proxy.stats.RouteStats;
 import io.headgate.server.testing.RunningNode;
 import io.headgate.testkit.Await;
+import io.headgate.testkit.FreePorts;
 import io.headgate.testkit.StubBackend;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.Arrays;
@@ -30,31 +36,39 @@ final class OpenRequestsTest {
         responses.acquire();
         return StubBackend.Reply.of(500);
     });
-    private final RunningNode node = new RunningNode();
+
+    /** A proxy without a node, whose canary component would also steer it and take its counts. */
+    private final Proxy proxy = new Proxy(RunningNode.WORKERS, IoTransport.AUTO, _ -> {});
+
+    private final SnapshotCompiler compiler = new SnapshotCompiler("", PersistenceSecretSource.lasting(new byte[32]));
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final int port = FreePorts.next();
+    private long revision;
 
     @AfterEach
     void stop() {
         responses.release(10);
-        node.close();
+        http.shutdownNow();
+        proxy.close();
         backend.close();
     }
 
     private void apply(String route) throws Exception {
-        node.apply("""
-                listeners: { web: { bind: "127.0.0.1:80" } }
+        String yaml = """
+                listeners: { web: { bind: "127.0.0.1:%3$d" } }
                 hosts: { "*": { routes: [{ name: all, %s }] } }
                 pools:
                   old: { health: { tcp: true }, endpoints: ["127.0.0.1:%2$d"] }
                   next: { endpoints: ["127.0.0.1:%2$d"] }
-                """.formatted(route, backend.port()), /* adminBind= */ null);
+                """.formatted(route, backend.port(), port);
+        proxy.swap(compiler.compile(RunningNode.read(yaml), ++revision));
     }
 
     /** Returns when the backend has the request. */
     private CompletableFuture<HttpResponse<Void>> send() throws InterruptedException {
-        var uri =
-                URI.create("http://127.0.0.1:" + node.proxy.localAddress("web").getPort());
-        var response =
-                node.client.sendAsync(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.discarding());
+        var uri = URI.create("http://127.0.0.1:" + proxy.localAddress("web").getPort());
+        var response = http.sendAsync(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.discarding());
         arrivals.acquire();
         return response;
     }
@@ -65,7 +79,7 @@ final class OpenRequestsTest {
     }
 
     private RouteStats route() {
-        return node.proxy.statsWithOpenRequests().route("*", "all");
+        return proxy.statsWithOpenRequests().route("*", "all");
     }
 
     private static long open(RouteStats stats) {
@@ -75,7 +89,7 @@ final class OpenRequestsTest {
     /** Returns what both pools have counted since the last call. */
     private RouteStats takeSplit() {
         var both = new RouteStats();
-        for (CanaryRouteStats stats : node.proxy.takeCanaryStats().values()) {
+        for (CanaryRouteStats stats : proxy.takeCanaryStats().values()) {
             stats.oldPool().addTo(both);
             stats.canary().addTo(both);
         }
@@ -101,7 +115,7 @@ final class OpenRequestsTest {
     @Test
     void eachStreamOfAnHttp2ConnectionIsAnOpenRequest() throws Exception {
         apply("pool: old");
-        InetSocketAddress address = node.proxy.localAddress("web");
+        InetSocketAddress address = proxy.localAddress("web");
         try (var client = new Socket(address.getAddress(), address.getPort())) {
             client.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII));
             // Empty SETTINGS, then HEADERS with GET http://a/ on the streams 1 and 3.
@@ -117,9 +131,9 @@ final class OpenRequestsTest {
     @Test
     void aCanaryCountsTheChangeInOpenRequestsButNoneFromBeforeItsStart() throws Exception {
         apply("split: { old: 100, next: 0 }, canary: next");
-        node.proxy.steerCanaries(Map.of());
+        proxy.steerCanaries(Map.of());
         var before = send();
-        node.proxy.steerCanaries(Map.of("next", 50));
+        proxy.steerCanaries(Map.of("next", 50));
         assertThat(open(takeSplit())).isZero();
         finish(before);
 
