@@ -190,7 +190,10 @@ final class CachedRoutesTest {
                 hosts:
                   localhost:
                     routes:
-                      - { match: { path: { exact: /index.php } }, pool: php, cgi: { root: DIR/public }, cache: { ttl: 1h } }
+                      - match: { path: { exact: /index.php } }
+                        pool: php
+                        cgi: { root: DIR/public }
+                        cache: { ttl: 1h }
                       - files: { root: DIR/public, fallback: /index.php }
                 pools: { php: { protocol: fastcgi, ejection: off, endpoints: ["unix:DIR/app.sock"] } }
                 """);

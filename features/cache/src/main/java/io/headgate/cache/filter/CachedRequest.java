@@ -188,7 +188,7 @@ final class CachedRequest implements CacheUse, ExchangeListener {
         if (running != null && mayWaitFor(running, request)) {
             return awaitFetch(request, running, stale);
         }
-        if (isHead || (running != null && running.response() != null)) {
+        if (running != null && running.response() != null) {
             request.intercept(new StaleFallback(cache, this, stale));
             return new FilterResult.Continue(listener());
         }
@@ -296,8 +296,9 @@ final class CachedRequest implements CacheUse, ExchangeListener {
     // -----------------------------------------------------------------------------------------------------------------
     // The response.
 
-    boolean hasConditions() {
-        return !conditions.isEmpty();
+    /** Returns whether the endpoint may respond to the request with less than the whole response. */
+    boolean wantsPart() {
+        return isHead || !conditions.isEmpty();
     }
 
     /** Returns the client's response from an entry, and takes over one reference to its body. */

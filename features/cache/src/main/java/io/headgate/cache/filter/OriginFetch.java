@@ -11,6 +11,7 @@ import io.headgate.cache.store.PassMarker;
 import io.headgate.cache.store.ResponseCache;
 import io.headgate.cache.store.StoredResponse;
 import io.headgate.http.BodyFraming;
+import io.headgate.http.RequestMethod;
 import io.headgate.http.ResponseHead;
 import io.headgate.proxy.filter.CacheCounter;
 import io.headgate.proxy.filter.FetchHandler;
@@ -49,10 +50,11 @@ final class OriginFetch implements FetchHandler {
     /** Null if there is no client, in which case the fetch counts as a background fetch. */
     private @Nullable CachedRequest client;
 
-    /** Starts a fetch of the whole response; null unless the client has a range or conditions. */
+    /** Starts a fetch of the whole response; null unless the client may get only a part of it. */
     private @Nullable Resumer fork;
 
     private boolean validates;
+    private boolean isHead;
     private @Nullable ArrivingBody arriving;
     private @Nullable ResponseSource substitute;
 
@@ -103,9 +105,10 @@ final class OriginFetch implements FetchHandler {
 
     /** Prepares a request that the filter then lets continue. */
     FilterResult forward(FilterContext request) {
-        if (client != null && client.hasConditions() && pass == null) {
+        if (client != null && client.wantsPart() && pass == null) {
             fork = request.fork();
         }
+        isHead = request.head().method() == RequestMethod.HEAD;
         request.intercept(this);
         if (validates && stale != null) {
             request.editHeaders(stale.head().validation());
@@ -176,6 +179,11 @@ final class OriginFetch implements FetchHandler {
         if (reason.isPresent()) {
             return onNotStorable(reason.get(), head.status());
         }
+        return fetchWhole();
+    }
+
+    /** Lets a partial response pass, and has the whole one fetched in the background. */
+    private Decision fetchWhole() {
         if (fork != null && fill != null && cache.tryBeginBackgroundFetch()) {
             new OriginFetch(target, fill, stale, /* pass= */ null, /* client= */ null).startIn(fork);
             fill = null;
@@ -185,7 +193,7 @@ final class OriginFetch implements FetchHandler {
     }
 
     private Decision onStorable(Admission.Store store, ResponseHead head, boolean isCloseDelimited) {
-        long length = head.framing() == BodyFraming.NONE ? 0 : head.contentLength();
+        long length = head.framing() == BodyFraming.NONE && !isHead ? 0 : head.contentLength();
         if (isCloseDelimited) {
             return onNotStorable(NotStoredReason.CLOSE_DELIMITED, head.status());
         }
@@ -195,6 +203,9 @@ final class OriginFetch implements FetchHandler {
         if (length < 0 && pass != null && pass.reason() == NotStoredReason.TOO_LARGE) {
             // Another attempt would evict entries for nothing. The marker is not renewed, so that one follows later.
             return leave(NotStoredReason.TOO_LARGE);
+        }
+        if (isHead) {
+            return fetchWhole();
         }
         CachedBody body = cache.memory().allocate(Math.max(0, length));
         if (body == null) {
@@ -222,8 +233,9 @@ final class OriginFetch implements FetchHandler {
 
     private Decision onNotStorable(NotStoredReason reason, int status) {
         var marker = new PassMarker(target.key, target.provenance, reason, status, cache.nowMillis());
-        // A response to credentials may differ from the one for all other clients.
-        boolean replacesStale = PassMarker.describesResource(status) && reason != NotStoredReason.AUTHORIZATION;
+        // A response to credentials may differ from the one for all other clients, and some servers do not route HEAD.
+        boolean replacesStale =
+                PassMarker.describesResource(status) && reason != NotStoredReason.AUTHORIZATION && !isHead;
         cache.markNotStored(marker, replacesStale ? stale : null);
         return leave(reason);
     }

@@ -132,6 +132,16 @@ class CacheFilterTest {
     }
 
     @Test
+    void aHeadRequestHasTheWholeResponseFetched() throws Exception {
+        serve("cache: true");
+        bed.send("HEAD", "/a").join();
+
+        assertThat(bed.get("/a").body()).isEqualTo("v2");
+        assertThat(bed.count("r", CacheCounter.BACKGROUND_FETCHES)).isOne();
+        assertThat(fetches).extracting(Request::method).containsExactly("HEAD", "GET");
+    }
+
+    @Test
     void aStaleResponseIsValidatedAndTakesTheNewHeaders() throws Exception {
         serve("cache: true");
         origin = request -> "\"1\"".equals(request.header("if-none-match"))
@@ -330,8 +340,8 @@ class CacheFilterTest {
 
     @Test
     void anAuthorizationThatTheRouteDerivesIsACredentialButAConstantOneIsNot() throws Exception {
-        serve(
-                "cache: true, headers: { request: { set: { authorization: { template: 'Bearer ${header.x-token}' } } } }");
+        serve("cache: true, headers:"
+                + " { request: { set: { authorization: { template: 'Bearer ${header.x-token}' } } } }");
         assertThat(status(bed.get("/a", "x-token", "alice"))).isEqualTo("fwd=bypass; detail=authorization");
 
         serve("cache: true, headers: { request: { set: { authorization: 'Bearer ours' } } }");
@@ -362,8 +372,8 @@ class CacheFilterTest {
 
     @Test
     void theKeyHasTheRewrittenTargetAndTheRoutesAdditionButNoIgnoredParameter() throws Exception {
-        serve(
-                "rewrite: { path: { template: '/${header.x-dir}/a' } }, cache: { key: '${header.x-tenant}', ignore-query: [utm_*] }");
+        serve("rewrite: { path: { template: '/${header.x-dir}/a' } },"
+                + " cache: { key: '${header.x-tenant}', ignore-query: [utm_*] }");
 
         assertThat(bed.get("/a?q=1", "x-dir", "d", "x-tenant", "t").body()).isEqualTo("v1");
         assertThat(bed.get("/a?q=1&utm_x=2", "x-dir", "d", "x-tenant", "t").body())
