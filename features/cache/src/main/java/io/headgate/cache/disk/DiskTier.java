@@ -84,7 +84,7 @@ public final class DiskTier implements AutoCloseable {
 
     /**
      * Replaces a key's entry, and retains the body until it is written. If the disk cannot take the entry, the key is
-     * removed instead.
+     * removed instead. A large body that the file has already, as after a 304, is not written again.
      *
      * @param isValid called on any thread; the entry is dropped if it returns false before or after the write
      */
@@ -95,11 +95,6 @@ public final class DiskTier implements AutoCloseable {
         long maxQueuedBytes = writer.isReadable() ? memory.maxBytes() / DiskLimits.QUEUE_DIVISOR : 0;
         queue.save(EntryName.of(entry.key(), entry.url()), entry, isValid, maxQueuedBytes);
         wakeForChanges();
-    }
-
-    /** Like {@link #save}, after a 304. A large body that its file has already is not written again, by either. */
-    public void refresh(DiskEntry entry, BooleanSupplier isValid) {
-        save(entry, isValid);
     }
 
     public void remove(CacheKey key) {

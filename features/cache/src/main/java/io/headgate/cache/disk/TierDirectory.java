@@ -58,7 +58,7 @@ record TierDirectory(Path root) {
 
     /** Returns the names in a directory, or none if it does not exist. */
     static List<String> list(Path directory) throws IOException {
-        // java.io needs a third of the time, but gives no reason for a failure.
+        // java.io creates no Path for each name, but gives no reason for a failure.
         String[] listed = directory.toFile().list();
         if (listed != null) {
             return List.of(listed);

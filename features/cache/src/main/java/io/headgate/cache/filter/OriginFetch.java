@@ -144,7 +144,7 @@ final class OriginFetch implements FetchHandler {
         // A purge also applies to the old body, whatever the endpoint thinks of it.
         if (admission instanceof Admission.Store(var merged, var unshared) && cache.isValid(old)) {
             var response = new StoredResponse(old.key(), target.provenance, merged, old.body());
-            cache.refresh(response);
+            cache.store(response);
             substitute = client == null ? null : client.transferFetched(response, /* isConfirmed= */ true, unshared);
             finish(new Fill.Result.Response(response));
             return Decision.TAKE;

@@ -18,6 +18,9 @@ public abstract sealed class CacheEntry permits StoredResponse, VaryMarker, Pass
     /** The sequence of the purge log up to which no purge applies. A lost update only repeats a check. */
     volatile long checkedSequence;
 
+    /** Whether it has been served since the last sweep. Not volatile, because a lost update does no harm. */
+    private boolean wasServed;
+
     CacheEntry(CacheKey key, Provenance provenance) {
         this.key = key;
         this.provenance = provenance;
@@ -30,6 +33,19 @@ public abstract sealed class CacheEntry permits StoredResponse, VaryMarker, Pass
 
     public Provenance provenance() {
         return provenance;
+    }
+
+    /** Records a use. Writes only once between two sweeps, so that workers keep sharing the cache line. */
+    public void served() {
+        if (!wasServed) {
+            wasServed = true;
+        }
+    }
+
+    boolean takeWasServed() {
+        boolean was = wasServed;
+        wasServed = false;
+        return was;
     }
 
     List<String> tags() {

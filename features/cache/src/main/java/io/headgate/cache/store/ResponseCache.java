@@ -120,6 +120,10 @@ public final class ResponseCache {
     /** Returns the valid entry in memory, or null. Its body can be freed at any time, unless it is retained. */
     public @Nullable CacheEntry get(CacheKey key) {
         CacheEntry entry = entries.getIfPresent(key);
+        if (entry instanceof VaryMarker) {
+            // Its variants cannot be found on disk without it.
+            entry.served();
+        }
         if (entry == null || isValid(entry)) {
             return entry;
         }
@@ -152,15 +156,7 @@ public final class ResponseCache {
     public void store(StoredResponse response) {
         DiskTier tier = disk;
         if (put(response, old -> isSupersededBy(old, response)) && tier != null) {
-            tier.save(onDisk(response), () -> isCurrent(response.provenance(), response.tags()));
-        }
-    }
-
-    /** Like {@link #store}, for a response with the body of its predecessor. */
-    public void refresh(StoredResponse response) {
-        DiskTier tier = disk;
-        if (put(response, old -> isSupersededBy(old, response)) && tier != null) {
-            tier.refresh(onDisk(response), () -> isCurrent(response.provenance(), response.tags()));
+            save(tier, response);
         }
     }
 
@@ -178,15 +174,27 @@ public final class ResponseCache {
                 && !purges.isPurged(provenance.url(), tags, provenance.purgeSequence());
     }
 
-    private static DiskEntry onDisk(StoredResponse response) {
-        Provenance provenance = response.provenance();
-        return new DiskEntry(
-                response.key(),
-                provenance.url(),
-                provenance.purgeSequence(),
-                response.head().vary(),
-                response.head(),
-                response.body());
+    /** Saves a response, whose body the caller has retained, or a marker. */
+    private void save(DiskTier tier, CacheEntry entry) {
+        Provenance provenance = entry.provenance();
+        StoredHead head = entry instanceof StoredResponse response ? response.head() : null;
+        tier.save(
+                new DiskEntry(
+                        entry.key(), provenance.url(), provenance.purgeSequence(), vary(entry), head, entry.body()),
+                () -> isCurrent(provenance, entry.tags()));
+        CacheEntry latest = entries.policy().getIfPresentQuietly(entry.key());
+        if (latest != null && !latest.equals(entry)) {
+            // Another thread has replaced it, and may have reached the disk tier first.
+            tier.remove(entry.key());
+        }
+    }
+
+    private static List<String> vary(CacheEntry entry) {
+        return switch (entry) {
+            case StoredResponse response -> response.head().vary();
+            case VaryMarker marker -> marker.names();
+            case PassMarker _, EncodedBody _ -> List.of();
+        };
     }
 
     /** Records that the responses for {@code key} vary by these headers. */
@@ -195,16 +203,8 @@ public final class ResponseCache {
         boolean isNew = put(
                 marker, old -> !(old instanceof VaryMarker same && same.names().equals(names) && isValid(old)));
         DiskTier tier = disk;
-        if (tier != null && (isNew || !tier.mayContain(key))) {
-            tier.save(
-                    new DiskEntry(
-                            key,
-                            provenance.url(),
-                            provenance.purgeSequence(),
-                            names,
-                            /* head= */ null,
-                            /* body= */ null),
-                    () -> isCurrent(provenance, List.of()));
+        if (isNew && tier != null) {
+            save(tier, marker);
         }
     }
 
@@ -414,8 +414,8 @@ public final class ResponseCache {
             CacheEntry entry = sweep.next();
             if (entry.isObsolete(nowMillis) || !isValid(entry)) {
                 entries.asMap().remove(entry.key(), entry);
-            } else if (tier != null && entry instanceof StoredResponse response && response.takeWasServed()) {
-                keepOnDisk(tier, response);
+            } else if (tier != null && entry.takeWasServed()) {
+                keepOnDisk(tier, entry);
             }
         }
         entries.cleanUp();
@@ -423,11 +423,17 @@ public final class ResponseCache {
         memory.trim();
     }
 
-    /** Saves a response in use again if the disk tier has skipped or evicted it. */
-    private void keepOnDisk(DiskTier tier, StoredResponse response) {
-        if (!tier.touch(response.key()) && response.body().tryRetain()) {
-            tier.save(onDisk(response), () -> isCurrent(response.provenance(), response.tags()));
-            response.body().release();
+    /** Saves a response or marker in use again if the disk tier has skipped or evicted it. */
+    private void keepOnDisk(DiskTier tier, CacheEntry entry) {
+        if (tier.touch(entry.key())) {
+            return;
+        }
+        CachedBody body = entry.body();
+        if (body == null) {
+            save(tier, entry);
+        } else if (body.tryRetain()) {
+            save(tier, entry);
+            body.release();
         }
     }
 

@@ -21,9 +21,6 @@ public final class StoredResponse extends CacheEntry {
     /** The time at which a fetch of a newer response has last failed. */
     private volatile long failedAtMillis = NEVER;
 
-    /** Whether it has been served since the last sweep. Not volatile, because a lost update does no harm. */
-    private boolean wasServed;
-
     /** Creates a response whose body is complete. */
     public StoredResponse(CacheKey key, Provenance provenance, StoredHead head, CachedBody body) {
         this(key, provenance, head, body, body.length(), /* progress= */ null);
@@ -86,19 +83,6 @@ public final class StoredResponse extends CacheEntry {
 
     public void endEncoding() {
         isBeingEncoded.set(false);
-    }
-
-    /** Records a use. Writes only once between two sweeps, so that workers keep sharing the cache line. */
-    public void served() {
-        if (!wasServed) {
-            wasServed = true;
-        }
-    }
-
-    boolean takeWasServed() {
-        boolean was = wasServed;
-        wasServed = false;
-        return was;
     }
 
     @Override

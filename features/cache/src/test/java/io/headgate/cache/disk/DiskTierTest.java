@@ -150,9 +150,7 @@ class DiskTierTest {
     void aRefreshOfALargeBodyWritesOnlyItsMetadata() {
         try (var disk = SteppedTier.indexed(directory, purges)) {
             for (String etag : List.of("\"1\"", "\"a much longer one\"", "\"2\"")) {
-                DiskEntry entry = entry(disk.memory, "a", LARGE, 0, head(FOR_A_DAY, etag));
-                disk.tier.refresh(entry, () -> true);
-                entry.releaseBody();
+                disk.save(entry(disk.memory, "a", LARGE, 0, head(FOR_A_DAY, etag)));
                 disk.settle().advance(Duration.ofMinutes(1));
                 DiskEntry loaded = requireNonNull(disk.loadEntry("a"));
                 assertThat(requireNonNull(loaded.head()).etag()).isEqualTo(etag);
