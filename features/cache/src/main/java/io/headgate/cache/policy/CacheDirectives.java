@@ -93,7 +93,7 @@ final class CacheDirectives {
             nameEnd++;
         }
         boolean hasArgument = element.startsWith("=", nameEnd);
-        String argument = hasArgument ? HeaderLines.unquote(element.substring(nameEnd + 1)) : "";
+        String argument = hasArgument ? EndpointLines.unquote(element.substring(nameEnd + 1)) : "";
         switch (element.substring(0, nameEnd).toLowerCase(Locale.ROOT)) {
             case "public" -> isPublic = true;
             case "private" -> isPrivate |= !readHeaderNames(argument);
@@ -123,7 +123,7 @@ final class CacheDirectives {
 
     /** Returns false if the directive applies to the whole response, or to a header that it cannot do without. */
     private boolean readHeaderNames(String argument) {
-        List<String> names = HeaderLines.split(argument.toLowerCase(Locale.ROOT), ",");
+        List<String> names = EndpointLines.split(argument.toLowerCase(Locale.ROOT), ",");
         for (String name : names) {
             if (!VaryNames.isToken(name)
                     || name.endsWith("-control")
@@ -140,7 +140,7 @@ final class CacheDirectives {
 
     /** An invalid number counts as 0, and the smallest of several applies (RFC 9111, section 4.2.1). */
     private static long shortest(long earlier, String argument) {
-        long seconds = Math.max(0, HeaderLines.number(argument, MAX_SECONDS));
+        long seconds = Math.max(0, EndpointLines.number(argument, MAX_SECONDS));
         return earlier == ABSENT ? seconds : Math.min(earlier, seconds);
     }
 }

@@ -20,7 +20,7 @@ record CachingHeaders(
     /** Covers a Unix time for some thousand years. */
     static final int MAX_ACCEL_EXPIRES_LENGTH = 12;
 
-    static CachingHeaders of(HeaderLines headers, Set<IgnoredHeader> ignored) {
+    static CachingHeaders of(EndpointLines headers, Set<IgnoredHeader> ignored) {
         return new CachingHeaders(
                 ignored.contains(IgnoredHeader.SURROGATE_CONTROL)
                         ? CacheDirectives.NONE
@@ -40,7 +40,7 @@ record CachingHeaders(
             return value == null ? null : "0";
         }
         String prefix = value.startsWith("@") ? "@" : "";
-        long number = HeaderLines.number(value.substring(prefix.length()), 99_999_999_999L);
+        long number = EndpointLines.number(value.substring(prefix.length()), 99_999_999_999L);
         return number < 0 ? null : prefix + number;
     }
 

@@ -99,7 +99,7 @@ public final class ClientConditions {
         if (header.equals(etag)) {
             return true;
         }
-        for (String element : HeaderLines.split(header, ",")) {
+        for (String element : EndpointLines.split(header, ",")) {
             if (matchesWeakly(element, etag)) {
                 return true;
             }

@@ -29,7 +29,7 @@ final class FreshnessRules {
 
     /** Returns null if nothing makes a response with this status cacheable. */
     @Nullable
-    Freshness of(int status, HeaderLines headers, CachingHeaders caching, long requestMillis, long responseMillis) {
+    Freshness of(int status, EndpointLines headers, CachingHeaders caching, long requestMillis, long responseMillis) {
         OptionalLong date = HttpDateParser.parse(headers.first("date"));
         long dateMillis = date.isPresent() ? date.getAsLong() * 1000 : responseMillis;
         long ageMillis = initialAgeMillis(headers, dateMillis, requestMillis, responseMillis);
@@ -67,12 +67,12 @@ final class FreshnessRules {
      * the time that it took to generate is not part of its age.
      */
     private static long initialAgeMillis(
-            HeaderLines headers, long dateMillis, long requestMillis, long responseMillis) {
+            EndpointLines headers, long dateMillis, long requestMillis, long responseMillis) {
         long apparentMillis = Math.max(0, responseMillis - dateMillis - 999);
         List<String> ages = headers.elements("age");
         // Parameters are not valid in Age, but ignoring the number before them would extend the lifetime.
         String age = ages.isEmpty() ? "" : ages.getFirst().split(";", 2)[0];
-        long ageSeconds = HeaderLines.number(age, CacheDirectives.MAX_SECONDS);
+        long ageSeconds = EndpointLines.number(age, CacheDirectives.MAX_SECONDS);
         return ageSeconds < 0
                 ? apparentMillis
                 : Math.max(apparentMillis, ageSeconds * 1000 + Math.max(0, responseMillis - requestMillis));
@@ -97,7 +97,7 @@ final class FreshnessRules {
     }
 
     private @Nullable Lifetime unstated(
-            int status, CacheDirectives directives, HeaderLines headers, long dateMillis, long ageMillis) {
+            int status, CacheDirectives directives, EndpointLines headers, long dateMillis, long ageMillis) {
         Duration ttl = policy.ttl(status);
         if (ttl != null && ttl.isPositive()) {
             return new Lifetime(ageMillis + ttl.toMillis(), true);

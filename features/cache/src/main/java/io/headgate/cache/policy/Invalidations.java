@@ -26,7 +26,7 @@ public final class Invalidations {
             int line = response.find(id);
             if (line >= 0) {
                 String reference =
-                        HeaderLines.text(response.bytes(), response.valueStart(line), response.valueEnd(line));
+                        EndpointLines.text(response.bytes(), response.valueStart(line), response.valueEnd(line));
                 String target = resolve(reference, authority, requestTarget);
                 if (target != null && !targets.contains(target)) {
                     targets.add(target);

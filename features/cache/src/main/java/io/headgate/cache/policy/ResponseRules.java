@@ -2,7 +2,7 @@ package io.headgate.cache.policy;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.headgate.cache.policy.HeaderLines.Line;
+import io.headgate.cache.policy.EndpointLines.Line;
 import io.headgate.configuration.filter.cache.CachePolicy;
 import io.headgate.configuration.filter.cache.CachePolicy.IgnoredHeader;
 import io.headgate.http.HeadLimits;
@@ -58,14 +58,14 @@ public final class ResponseRules {
      * @param responseMillis when the response head arrived
      */
     public Admission admit(ResponseHead response, boolean sentAuthorization, long requestMillis, long responseMillis) {
-        HeaderLines headers = HeaderLines.of(response);
+        EndpointLines headers = EndpointLines.of(response);
         if (response.status() == 206 && coversWholeBody(headers, response.contentLength())) {
             List<Line> whole = new ArrayList<>(headers.all());
             whole.removeIf(line -> line.name().equals("content-range"));
             return decide(
-                    200, "HTTP/1.1 200 OK", new HeaderLines(whole), sentAuthorization, requestMillis, responseMillis);
+                    200, "HTTP/1.1 200 OK", new EndpointLines(whole), sentAuthorization, requestMillis, responseMillis);
         }
-        String reason = HeaderLines.text(response.bytes(), response.reasonStart(), response.reasonEnd());
+        String reason = EndpointLines.text(response.bytes(), response.reasonStart(), response.reasonEnd());
         String statusLine = "HTTP/1.1 " + response.status() + " " + reason;
         return decide(response.status(), statusLine, headers, sentAuthorization, requestMillis, responseMillis);
     }
@@ -80,7 +80,7 @@ public final class ResponseRules {
             boolean sentAuthorization,
             long requestMillis,
             long responseMillis) {
-        HeaderLines update = HeaderLines.of(notModified);
+        EndpointLines update = EndpointLines.of(notModified);
         List<String> vary = vary(update);
         if (contradicts(update, stored) || vary == null || !stored.vary().containsAll(vary)) {
             return new Admission.Reject(NotStoredReason.CHANGED);
@@ -89,12 +89,18 @@ public final class ResponseRules {
         replacements.removeIf(line -> KEPT_ON_REFRESH.contains(line.name()));
         Set<String> replaced = new HashSet<>(List.of("date"));
         replacements.forEach(line -> replaced.add(line.name()));
-        List<Line> merged = new ArrayList<>(HeaderLines.of(stored).all());
+        List<Line> merged = new ArrayList<>(EndpointLines.of(stored).all());
         merged.removeIf(line -> replaced.contains(line.name()));
         merged.addAll(replacements);
-        String statusLine = HeaderLines.text(stored.lines(), 0, StoredLines.next(stored.lines(), 0) - "\r\n".length());
+        String statusLine =
+                EndpointLines.text(stored.lines(), 0, StoredLines.next(stored.lines(), 0) - "\r\n".length());
         return decide(
-                stored.status(), statusLine, new HeaderLines(merged), sentAuthorization, requestMillis, responseMillis);
+                stored.status(),
+                statusLine,
+                new EndpointLines(merged),
+                sentAuthorization,
+                requestMillis,
+                responseMillis);
     }
 
     /**
@@ -104,7 +110,7 @@ public final class ResponseRules {
      */
     public Optional<NotStoredReason> whyNotFetchWhole(
             ResponseHead response, boolean sentAuthorization, long maxBodyBytes, long nowMillis) {
-        HeaderLines headers = HeaderLines.of(response);
+        EndpointLines headers = EndpointLines.of(response);
         if (response.status() != 304) {
             Matcher range = contentRange(headers);
             if (response.status() != 206 || !range.matches()) {
@@ -126,7 +132,7 @@ public final class ResponseRules {
     private Admission decide(
             int status,
             String statusLine,
-            HeaderLines headers,
+            EndpointLines headers,
             boolean sentAuthorization,
             long requestMillis,
             long responseMillis) {
@@ -162,7 +168,7 @@ public final class ResponseRules {
     }
 
     private @Nullable NotStoredReason obstacle(
-            int status, HeaderLines headers, CachingHeaders caching, boolean sentAuthorization) {
+            int status, EndpointLines headers, CachingHeaders caching, boolean sentAuthorization) {
         if (StatusRules.dependsOnRequest(status)) {
             return NotStoredReason.STATUS;
         }
@@ -191,7 +197,7 @@ public final class ResponseRules {
         return headers.has("trailer") ? NotStoredReason.TRAILERS : null;
     }
 
-    private static boolean isStream(HeaderLines headers) {
+    private static boolean isStream(EndpointLines headers) {
         String type = Objects.requireNonNullElse(headers.first("content-type"), "");
         return startsWith(type, "text/event-stream")
                 || startsWith(type, "application/grpc")
@@ -203,18 +209,18 @@ public final class ResponseRules {
         return text.regionMatches(/* ignoreCase= */ true, 0, prefix, 0, prefix.length());
     }
 
-    private @Nullable List<String> vary(HeaderLines headers) {
+    private @Nullable List<String> vary(EndpointLines headers) {
         return VaryNames.of(
                 ignored.contains(IgnoredHeader.VARY) ? List.of() : headers.elements("vary"),
                 headers.has("content-encoding"));
     }
 
-    private static @Nullable String validator(HeaderLines headers, CachingHeaders caching, String name) {
+    private static @Nullable String validator(EndpointLines headers, CachingHeaders caching, String name) {
         String value = headers.first(name);
         return value == null || value.isEmpty() || caching.excludes(name) ? null : value;
     }
 
-    private static boolean contradicts(HeaderLines update, StoredHead stored) {
+    private static boolean contradicts(EndpointLines update, StoredHead stored) {
         String etag = update.first("etag");
         String storedEtag = stored.etag();
         if (etag != null && storedEtag != null) {
@@ -227,11 +233,11 @@ public final class ResponseRules {
                 && !modified.equals(HttpDateParser.parse(stored.lastModified()));
     }
 
-    private static Matcher contentRange(HeaderLines headers) {
+    private static Matcher contentRange(EndpointLines headers) {
         return CONTENT_RANGE.matcher(Objects.requireNonNullElse(headers.joined("content-range"), ""));
     }
 
-    private static boolean coversWholeBody(HeaderLines headers, long contentLength) {
+    private static boolean coversWholeBody(EndpointLines headers, long contentLength) {
         Matcher range = contentRange(headers);
         return range.matches()
                 && Long.parseLong(range.group(1)) == 0
@@ -240,7 +246,7 @@ public final class ResponseRules {
     }
 
     private static byte[] storedLines(
-            String statusLine, HeaderLines headers, CachingHeaders caching, long responseMillis) {
+            String statusLine, EndpointLines headers, CachingHeaders caching, long responseMillis) {
         var lines = new StringBuilder(512).append(statusLine).append("\r\n");
         for (Line line : headers.all()) {
             boolean isDropped = switch (line.name()) {
@@ -265,7 +271,7 @@ public final class ResponseRules {
         return lines.toString().getBytes(ISO_8859_1);
     }
 
-    private static HeaderEdits unshared(HeaderLines headers, CachingHeaders caching) {
+    private static HeaderEdits unshared(EndpointLines headers, CachingHeaders caching) {
         List<HeaderEdits.Field> fields = new ArrayList<>(0);
         for (Line line : headers.all()) {
             if (isUnshared(line.name(), caching)) {

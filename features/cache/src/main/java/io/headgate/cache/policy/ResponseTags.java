@@ -15,20 +15,20 @@ final class ResponseTags {
     private ResponseTags() {}
 
     /** Returns the distinct tags, decoded as UTF-8. */
-    static List<String> of(HeaderLines headers) {
+    static List<String> of(EndpointLines headers) {
         Set<String> tags = new LinkedHashSet<>();
-        for (HeaderLines.Line line : headers.all()) {
+        for (EndpointLines.Line line : headers.all()) {
             String separators = switch (line.name()) {
                 case "surrogate-key" -> " \t";
                 case "cache-tag", "cache-tags", "xkey", "cache-groups" -> ", \t";
                 default -> null;
             };
             if (separators != null) {
-                for (String element : HeaderLines.split(line.value(), separators)) {
+                for (String element : EndpointLines.split(line.value(), separators)) {
                     // A member of Cache-Groups is a string that may have parameters (RFC 9875, section 2).
                     List<String> parts =
-                            line.name().equals("cache-groups") ? HeaderLines.split(element, ";") : List.of();
-                    String tag = HeaderLines.unquote(parts.isEmpty() ? element : parts.getFirst());
+                            line.name().equals("cache-groups") ? EndpointLines.split(element, ";") : List.of();
+                    String tag = EndpointLines.unquote(parts.isEmpty() ? element : parts.getFirst());
                     tags.add(new String(tag.getBytes(ISO_8859_1), UTF_8));
                 }
             }

@@ -22,7 +22,8 @@ final class StoredLines {
     }
 
     static String value(byte[] lines, int at) {
-        return HeaderLines.text(lines, nameEnd(lines, at) + 1, next(lines, at)).trim();
+        return EndpointLines.text(lines, nameEnd(lines, at) + 1, next(lines, at))
+                .trim();
     }
 
     /** Returns the value of the first line with that name, or null. */

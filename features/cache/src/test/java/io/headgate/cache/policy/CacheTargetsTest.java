@@ -22,7 +22,7 @@ class CacheTargetsTest {
     void ignoredParametersAreLeftOut(String patterns, String target, String expected) {
         var out = new ByteSink(1);
         byte[] bytes = ByteSink.ascii("?" + target + "&z");
-        new IgnoredQuery(HeaderLines.split(patterns, " ")).appendTarget(out, bytes, 1, bytes.length - 2);
+        new IgnoredQuery(EndpointLines.split(patterns, " ")).appendTarget(out, bytes, 1, bytes.length - 2);
         assertThat(out.asLatin1()).isEqualTo(expected);
     }
 

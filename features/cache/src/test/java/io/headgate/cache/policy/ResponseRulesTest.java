@@ -408,9 +408,9 @@ class ResponseRulesTest {
                 var out = new ByteSink(1);
                 ServedHeads.write(out, store.head(), selection, 3);
                 out.putCrlf();
-                assertThat(HeaderLines.of(PolicyFixtures.parse(Arrays.copyOf(out.bytes(), out.length())))
+                assertThat(EndpointLines.of(PolicyFixtures.parse(Arrays.copyOf(out.bytes(), out.length())))
                                 .all())
-                        .extracting(HeaderLines.Line::name)
+                        .extracting(EndpointLines.Line::name)
                         .containsOnlyOnce("date")
                         .doesNotContain("age", "x-accel-expires");
             }

@@ -9,7 +9,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** The end-to-end headers of one response as Latin-1 text, in their order. Immutable. Lookups take lower-case names. */
-record HeaderLines(List<Line> all) {
+record EndpointLines(List<Line> all) {
     /**
      * One header line.
      *
@@ -22,7 +22,7 @@ record HeaderLines(List<Line> all) {
         }
     }
 
-    static HeaderLines of(ResponseHead head) {
+    static EndpointLines of(ResponseHead head) {
         List<Line> lines = new ArrayList<>(head.headerCount());
         for (int i = 0; i < head.headerCount(); i++) {
             if (!head.hopByHop(i)) {
@@ -31,16 +31,16 @@ record HeaderLines(List<Line> all) {
                         text(head.bytes(), head.valueStart(i), head.valueEnd(i))));
             }
         }
-        return new HeaderLines(lines);
+        return new EndpointLines(lines);
     }
 
-    static HeaderLines of(StoredHead head) {
+    static EndpointLines of(StoredHead head) {
         byte[] bytes = head.lines();
         List<Line> lines = new ArrayList<>();
         for (int at = StoredLines.next(bytes, 0); at < bytes.length; at = StoredLines.next(bytes, at)) {
             lines.add(new Line(text(bytes, at, StoredLines.nameEnd(bytes, at)), StoredLines.value(bytes, at)));
         }
-        return new HeaderLines(lines);
+        return new EndpointLines(lines);
     }
 
     static String text(byte[] bytes, int from, int to) {
