@@ -20,7 +20,7 @@ final class GroupedHelp extends Help {
             Get started:
               run, check               Serve a configuration file; validate one
               import                   Translate an nginx, HAProxy or Caddy configuration
-              status, tail             Show a node's status; follow live requests
+              status, tail, explain    Show a node's status, live requests, a URL's route
               demo                     Watch a site fail and recover, on this machine
             Configure a cluster:
               apply, diff, get, wait   Change, compare, print or wait for the configuration

@@ -25,6 +25,7 @@ import io.headgate.cli.drill.CanaryCommand;
 import io.headgate.cli.drill.DrillCommand;
 import io.headgate.cli.limit.LimitCommand;
 import io.headgate.cli.node.CertsCommand;
+import io.headgate.cli.node.ExplainRequestCommand;
 import io.headgate.cli.node.HandoverCommand;
 import io.headgate.cli.node.L4Command;
 import io.headgate.cli.node.RunCommand;
@@ -71,6 +72,7 @@ public final class Main {
             entry("dns", () -> new CommandLine(new DnsCommand())),
             entry("drain", DrainCommand::drain),
             entry("drill", DrillCommand::commandLine),
+            entry("explain", () -> new CommandLine(new ExplainRequestCommand())),
             entry("get", () -> new CommandLine(new ConfigGetCommand())),
             entry("handover", () -> new CommandLine(new HandoverCommand())),
             entry(HelpCommand.NAME, () -> new CommandLine(new HelpCommand())),

@@ -135,7 +135,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             var delivery = components.add(new DeliveryComponent(context));
             components.add(new StatsComponent(proxy));
             var purges = components.add(new PurgeComponent(context));
-            components.add(new CacheComponent(context, purges));
+            var cache = components.add(new CacheComponent(context, purges));
             components.add(new CanaryComponent(context, dns::followPromotions));
             steering = components.add(new SteeringComponent(
                     context,
@@ -157,7 +157,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             admin = components.add(new NodeAdmin(context, components, console, InstantSource.system()));
             components.add(new ConfigApi(context));
             components.add(new RolloutApi(context, components));
-            components.add(new RoutingApi(proxy));
+            components.add(new RoutingApi(proxy, cache::explain));
             tail = components.add(new TailComponent(context, tables));
             scaling = components.add(new AutoscalingComponent(autoscaler, proxy));
             components.add(new AccessLogComponent(proxy, context.tasks()));

@@ -137,10 +137,10 @@ final class HttpStepRunner {
 
     /** A step that expects a certain {@code Cache-Status} is a check of the cache itself. */
     private static boolean isCached(HttpStep step, Answer answer) {
-        return CacheStatusHeader.isUnconfirmedHit(answer.values(CacheStatusHeader.NAME))
+        return CacheStatusReader.isUnconfirmedHit(answer.values(CacheStatusReader.NAME))
                 && step.expectations().stream()
                         .noneMatch(expectation -> expectation instanceof ResponseExpectation.Field(var name, var _)
-                                && name.equalsIgnoreCase(CacheStatusHeader.NAME));
+                                && name.equalsIgnoreCase(CacheStatusReader.NAME));
     }
 
     private static Request withBypassCookie(Request request) {

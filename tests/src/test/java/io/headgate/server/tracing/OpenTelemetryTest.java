@@ -124,6 +124,27 @@ final class OpenTelemetryTest {
         return node.ask("/metrics").body();
     }
 
+    @Test
+    void theServerSpanHasTheCacheStatus() throws Exception {
+        try (var backend = StubBackend.start(_ -> Reply.of(200, "page").header("cache-control", "max-age=3600"))) {
+            node.apply(tracing(HTTP, "sample: 100%") + LISTENERS + """
+                    hosts: { "*": { routes: [{ match: { path: /plain }, pool: shop }, { pool: shop, cache: true }] } }
+                    pools: { shop: { endpoints: ["127.0.0.1:%d"] } }
+                    """.formatted(backend.port()), null);
+            InetSocketAddress web = node.proxy.localAddress("web");
+            node.send("GET", web, "/");
+            node.send("GET", web, "/");
+            node.send("GET", web, "/", "cookie", "a=b");
+            node.send("GET", web, "/plain");
+
+            assertThat(collector.await("headgate", 7).stream()
+                            .filter(span -> span.getKind() == Span.SpanKind.SPAN_KIND_SERVER)
+                            .map(OtlpCollector::attributes)
+                            .map(span -> span.get("headgate.cache.status") + " " + span.get("headgate.cache.detail")))
+                    .containsExactly("MISS null", "HIT null", "BYPASS cookie", "null null");
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"http/protobuf, gzip", "grpc, none"})
     void theSpansOfClientProxyAndBackendFormOneTrace(String protocol, String compression) throws Exception {

@@ -3,6 +3,7 @@ package io.headgate.cli.dns;
 import static io.headgate.telemetry.TextTable.Column.number;
 import static io.headgate.telemetry.TextTable.Column.text;
 
+import io.headgate.cli.ReportOptions;
 import io.headgate.dns.wire.DnsRecordType;
 import io.headgate.node.dns.DnsExplainer;
 import io.headgate.node.dns.DnsExplainer.Explanation;
@@ -34,15 +35,15 @@ final class DnsExplainCommand implements Callable<Integer> {
     private String client = "";
 
     @Mixin
-    private DnsReportOptions question = new DnsReportOptions();
+    private ReportOptions question = new ReportOptions();
 
     @Override
     public Integer call() {
         return question.ask(
                 spec,
-                "/dns/explain?host=" + DnsReportOptions.encoded(host) + "&client=" + DnsReportOptions.encoded(client),
+                "/dns/explain?host=" + ReportOptions.encoded(host) + "&client=" + ReportOptions.encoded(client),
                 Explanation.class,
-                answers -> DnsReports.explain(answers, host, client),
+                file -> DnsReports.explain(DnsExplainer.ofFile(file), host, client),
                 DnsExplainCommand::render);
     }
 

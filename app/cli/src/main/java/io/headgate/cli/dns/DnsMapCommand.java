@@ -2,6 +2,7 @@ package io.headgate.cli.dns;
 
 import static io.headgate.telemetry.TextTable.Column.text;
 
+import io.headgate.cli.ReportOptions;
 import io.headgate.node.dns.DnsExplainer;
 import io.headgate.node.dns.DnsReports;
 import io.headgate.telemetry.TextTable;
@@ -29,15 +30,15 @@ public final class DnsMapCommand implements Callable<Integer> {
     private String host = "";
 
     @Mixin
-    private DnsReportOptions question = new DnsReportOptions();
+    private ReportOptions question = new ReportOptions();
 
     @Override
     public Integer call() {
         return question.ask(
                 spec,
-                "/dns/map?host=" + DnsReportOptions.encoded(host),
+                "/dns/map?host=" + ReportOptions.encoded(host),
                 DnsReports.Networks.class,
-                answers -> DnsReports.networks(answers, host, Integer.MAX_VALUE),
+                file -> DnsReports.networks(DnsExplainer.ofFile(file), host, Integer.MAX_VALUE),
                 DnsMapCommand::render);
     }
 

@@ -86,6 +86,30 @@ final class ExplainPage {
                                         ? Cell.badge(StatusLevel.GOOD, "selected")
                                         : Cell.badge(StatusLevel.NEUTRAL, "not selected"))
                         .column("Why", route -> Cell.of(route.text("reason"))));
+        DataRow cache = result.part("cache");
+        if (cache != null) {
+            view.add(cacheEntries(cache));
+        }
+    }
+
+    private static DataTable<DataRow> cacheEntries(DataRow cache) {
+        long omitted = cache.count("omitted");
+        return new DataTable<>("Cache", cache.rows("entries"))
+                .hint(cache.text("outcome") + (omitted == 0 ? "" : " " + omitted + " more are not shown."))
+                .ifEmpty(cache.text("outcome"))
+                .column(
+                        "State",
+                        entry -> Cell.badge(
+                                        entry.text("state").equals("fresh") ? StatusLevel.GOOD : StatusLevel.WARNING,
+                                        entry.has("reason")
+                                                ? "not stored: " + entry.text("reason")
+                                                : entry.text("state"))
+                                .withNote(entry.text("explanation")))
+                .column("Response", entry -> Cell.of(entry.text("status")).withNote("from " + entry.text("pool")))
+                .number("Age", entry -> Cell.of(entry.count("ageSeconds") + " s"))
+                .number("TTL", entry -> Cell.of(entry.has("ttlSeconds") ? entry.count("ttlSeconds") + " s" : ""))
+                .column("Varies by", entry -> Cell.code(String.join(" ", entry.texts("vary"))))
+                .column("Tags", entry -> Cell.code(String.join(" ", entry.texts("tags"))));
     }
 
     private static void explainQuery(PageRequest request, PageView view) {

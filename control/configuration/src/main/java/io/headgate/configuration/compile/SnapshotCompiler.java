@@ -125,18 +125,23 @@ public final class SnapshotCompiler {
      * name and creates no file.
      */
     public static @Nullable ConfigProblem refusal(Configuration configuration) {
+        try {
+            compileOffline(configuration);
+            return null;
+        } catch (ConfigCompileException refused) {
+            return refused.problem();
+        }
+    }
+
+    /** Compiles a snapshot that can be inspected but not served. Resolves no host name and creates no file. */
+    public static ProxySnapshot compileOffline(Configuration configuration) throws ConfigCompileException {
         var pools = new PoolCompiler(
                 "",
                 PersistenceSecretSource.lasting(new byte[32]),
                 endpoint -> new EndpointDestination.Fixed(new InetSocketAddress(
                         InetAddress.getLoopbackAddress(), endpoint.address().port())));
-        try {
-            new SnapshotCompiler("", HostNameResolver.ofMachine(), List.of(), pools)
-                    .compileParts(configuration, /* revision= */ 1);
-            return null;
-        } catch (ConfigCompileException refused) {
-            return refused.problem();
-        }
+        return new SnapshotCompiler("", HostNameResolver.ofMachine(), List.of(), pools)
+                .compileParts(configuration, /* revision= */ 1);
     }
 
     private ProxySnapshot compileParts(Configuration configuration, long revision) throws ConfigCompileException {

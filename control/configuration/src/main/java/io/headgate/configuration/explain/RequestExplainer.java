@@ -2,6 +2,8 @@ package io.headgate.configuration.explain;
 
 import io.headgate.balance.WriterTie;
 import io.headgate.configuration.explain.RequestExplanation.Candidate;
+import io.headgate.configuration.filter.cache.CachePolicy;
+import io.headgate.configuration.match.RuleConditions;
 import io.headgate.configuration.model.ActionConfig;
 import io.headgate.configuration.model.CidrBlock;
 import io.headgate.configuration.model.Configuration;
@@ -25,6 +27,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -32,9 +35,13 @@ import org.jspecify.annotations.Nullable;
  * Finds the listener, host and route of a request, and the reason why each other route does not get it.
  *
  * @param recordedWriters the writer's site of each data store that has a record
+ * @param cache explains the part of the response cache; may return null
  */
 public record RequestExplainer(
-        Configuration configuration, ProxySnapshot snapshot, Map<String, String> recordedWriters) {
+        Configuration configuration,
+        ProxySnapshot snapshot,
+        Map<String, String> recordedWriters,
+        Function<CachedRouteRequest, @Nullable CacheExplanation> cache) {
     private static final int MAX_CANDIDATES = 25;
     private static final String OTHER_PATH = "The path does not match.";
 
@@ -143,7 +150,20 @@ public record RequestExplainer(
                         ? List.of()
                         : selected.pools(),
                 candidates,
-                host.routes().size() - candidates.size());
+                host.routes().size() - candidates.size(),
+                selected == null ? null : explainCache(host, selected, request, path));
+    }
+
+    private @Nullable CacheExplanation explainCache(
+            HostConfig host, RouteConfig route, SampleRequest request, RequestPath path) {
+        CachePolicy policy = route.filter(CachePolicy.class).orElse(null);
+        if (policy == null || route.visibility() != RouteConfig.Visibility.PUBLIC) {
+            return null;
+        }
+        boolean matchesBypass = policy.bypass().stream()
+                .anyMatch(match -> RuleConditions.compile(match).mayHold(request.head(), path, request));
+        return cache.apply(
+                new CachedRouteRequest(host, route, policy, request.head(), request.originalTarget(), matchesBypass));
     }
 
     private static String withoutRoute(boolean isAmbiguous, RequestPath path) {
@@ -166,7 +186,9 @@ public record RequestExplainer(
             case ActionConfig.Respond respond -> "responds with " + respond.status();
             case ActionConfig.ByFilter(var key) -> "has the action " + key;
         };
-        boolean isFiltered = !route.filters().isEmpty() || !route.limits().isEmpty();
+        boolean isFiltered = route.filters().size()
+                        > route.filter(CachePolicy.class).stream().count()
+                || !route.limits().isEmpty();
         String ties = new WriterTies(configuration)
                 .ties(route).stream().map(this::describe).collect(Collectors.joining());
         return "The route " + action + "." + ties

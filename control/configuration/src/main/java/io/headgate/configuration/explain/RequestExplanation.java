@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param pools those to which the route forwards
  * @param candidates routes of the host: the selected one, those that match the path, then the others
  * @param omitted the number of further routes
+ * @param cache null unless the route has a cache
  */
 public record RequestExplanation(
         String listener,
@@ -20,7 +21,8 @@ public record RequestExplanation(
         String outcome,
         List<String> pools,
         List<Candidate> candidates,
-        int omitted) {
+        int omitted,
+        @Nullable CacheExplanation cache) {
 
     /**
      * One route of the host.
@@ -31,6 +33,7 @@ public record RequestExplanation(
     public record Candidate(String route, String conditions, boolean isSelected, String reason) {}
 
     static RequestExplanation withoutRoute(String listener, @Nullable String host, String outcome) {
-        return new RequestExplanation(listener, host, /* route= */ null, outcome, List.of(), List.of(), 0);
+        return new RequestExplanation(
+                listener, host, /* route= */ null, outcome, List.of(), List.of(), 0, /* cache= */ null);
     }
 }

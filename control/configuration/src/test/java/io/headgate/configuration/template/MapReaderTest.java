@@ -78,7 +78,7 @@ final class MapReaderTest {
         var compiler = new SnapshotCompiler("", PersistenceSecretSource.lasting(new byte[32]));
         var query =
                 new RequestExplainer.Query("GET", "http://a" + path, List.of(), InetAddress.getLoopbackAddress(), "");
-        return new RequestExplainer(configuration, compiler.compile(configuration, 1), Map.of())
+        return new RequestExplainer(configuration, compiler.compile(configuration, 1), Map.of(), _ -> null)
                 .explain(query)
                 .route();
     }

@@ -14,6 +14,7 @@ import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.RequestOrigin;
 import io.headgate.proxy.template.Template;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -63,6 +64,12 @@ final class RequestKeys {
         out.put(added);
         request.putRewrite(out);
         return new CacheKey(out.bytes(), out.length());
+    }
+
+    /** Returns whether a key was built for this route, with its present settings. */
+    boolean isOwn(CacheKey key) {
+        byte[] bytes = key.bytes();
+        return bytes.length >= scope.length && Arrays.equals(bytes, 0, scope.length, scope, 0, scope.length);
     }
 
     private static void putOrigin(ByteSink out, FilterContext request) {

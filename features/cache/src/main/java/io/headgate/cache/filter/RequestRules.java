@@ -9,6 +9,7 @@ import io.headgate.http.HeaderId;
 import io.headgate.http.RequestHead;
 import io.headgate.http.RequestMethod;
 import io.headgate.proxy.filter.FilterContext;
+import io.headgate.proxy.message.ConnectionAuth;
 import io.headgate.proxy.message.HeaderEdits;
 import java.util.List;
 import java.util.Set;
@@ -56,14 +57,36 @@ public final class RequestRules {
 
     /** Returns null if the request uses the cache. */
     public @Nullable BypassReason whyBypassed(FilterContext request) {
-        BypassReason reason = byMessage(request.head());
-        if (reason == null) {
-            reason = byCredentials(request);
-        }
-        if (reason == null) {
-            reason = byOtherHeaders(request.head());
-        }
+        BypassReason reason = byHead(
+                request.head(),
+                request.headerEdits(),
+                request.user() != null,
+                request.clientIdentity() != null,
+                request.isConnectionAuthenticated());
         return reason == null && bypass.test(request) ? BypassReason.RULE : reason;
+    }
+
+    /** Like {@link #whyBypassed(FilterContext)}, for a request that has no connection and has passed no filter. */
+    @Nullable
+    BypassReason whyBypassed(RequestHead head, boolean hasUser, boolean matchesBypass) {
+        BypassReason reason = byHead(
+                head,
+                HeaderEdits.NONE,
+                hasUser,
+                /* hasCertificate= */ false,
+                ConnectionAuth.isForwarded(head, HeaderEdits.NONE));
+        return reason == null && matchesBypass ? BypassReason.RULE : reason;
+    }
+
+    private @Nullable BypassReason byHead(
+            RequestHead head, HeaderEdits edits, boolean hasUser, boolean hasCertificate, boolean hasConnectionAuth) {
+        BypassReason reason = byMessage(head);
+        if (reason == null) {
+            reason = hasConnectionAuth
+                    ? BypassReason.CONNECTION_AUTH
+                    : byCredentials(head, edits, hasUser, hasCertificate);
+        }
+        return reason == null ? byOtherHeaders(head) : reason;
     }
 
     private static @Nullable BypassReason byMessage(RequestHead head) {
@@ -80,24 +103,22 @@ public final class RequestRules {
         return hasPrecondition ? BypassReason.PRECONDITION : null;
     }
 
-    private @Nullable BypassReason byCredentials(FilterContext request) {
-        if (request.isConnectionAuthenticated()) {
-            return BypassReason.CONNECTION_AUTH;
-        }
-        if (request.user() != null && !allowed.contains(Credential.USER)) {
+    private @Nullable BypassReason byCredentials(
+            RequestHead head, HeaderEdits edits, boolean hasUser, boolean hasCertificate) {
+        if (hasUser && !allowed.contains(Credential.USER)) {
             return BypassReason.USER;
         }
-        if (!allowed.contains(Credential.CLIENT_CERTIFICATE) && request.clientIdentity() != null) {
+        if (!allowed.contains(Credential.CLIENT_CERTIFICATE) && hasCertificate) {
             return BypassReason.CLIENT_CERTIFICATE;
         }
-        if (!allowed.contains(Credential.AUTHORIZATION) && hasAuthorization(request)) {
+        if (!allowed.contains(Credential.AUTHORIZATION) && hasAuthorization(head, edits, hasUser)) {
             return BypassReason.AUTHORIZATION;
         }
-        if (!allowed.contains(Credential.COOKIE) && (hasCookie(request) || isDerived(request, COOKIE))) {
+        if (!allowed.contains(Credential.COOKIE) && (hasCookie(head, edits, hasUser) || isDerived(edits, COOKIE))) {
             return BypassReason.COOKIE;
         }
         for (int i = 0; i < credentialNames.size(); i++) {
-            if (isDerived(request, credentialNames.get(i))) {
+            if (isDerived(edits, credentialNames.get(i))) {
                 return BypassReason.CREDENTIAL_HEADER;
             }
         }
@@ -106,23 +127,24 @@ public final class RequestRules {
 
     /** Returns whether the request has {@code Authorization}, other than one that an authenticator has consumed. */
     boolean hasAuthorization(FilterContext request) {
-        RequestHead head = request.head();
+        return hasAuthorization(request.head(), request.headerEdits(), request.user() != null);
+    }
+
+    private boolean hasAuthorization(RequestHead head, HeaderEdits edits, boolean hasUser) {
         int line = head.find(HeaderId.AUTHORIZATION);
-        boolean isConsumed = line >= 0
-                && request.user() != null
-                && request.headerEdits().drops(head.bytes(), head.nameStart(line), head.nameEnd(line));
-        return (line >= 0 && !isConsumed) || isDerived(request, AUTHORIZATION);
+        boolean isConsumed =
+                line >= 0 && hasUser && edits.drops(head.bytes(), head.nameStart(line), head.nameEnd(line));
+        return (line >= 0 && !isConsumed) || isDerived(edits, AUTHORIZATION);
     }
 
     /** Returns whether the request has a cookie, other than those that an authenticator has consumed. */
-    private static boolean hasCookie(FilterContext request) {
-        RequestHead head = request.head();
+    private static boolean hasCookie(RequestHead head, HeaderEdits edits, boolean hasUser) {
         int first = head.find(HeaderId.COOKIE);
-        if (first < 0 || request.user() == null) {
+        if (first < 0 || !hasUser) {
             return first >= 0;
         }
         for (int i = first; i < head.headerCount(); i++) {
-            if (head.headerId(i) == HeaderId.COOKIE && keepsCookieOf(head, i, request.headerEdits())) {
+            if (head.headerId(i) == HeaderId.COOKIE && keepsCookieOf(head, i, edits)) {
                 return true;
             }
         }
@@ -146,11 +168,11 @@ public final class RequestRules {
         return false;
     }
 
-    private boolean isDerived(FilterContext request, String name) {
+    private boolean isDerived(HeaderEdits edits, String name) {
         if (!derivedCredentials.contains(name)) {
             return false;
         }
-        for (HeaderEdits.Field field : request.headerEdits().headers()) {
+        for (HeaderEdits.Field field : edits.headers()) {
             if (field.name().equals(name) && !field.value().isEmpty()) {
                 return true;
             }

@@ -1,10 +1,14 @@
 package io.headgate.cache.node;
 
 import io.headgate.cache.disk.DiskTier;
+import io.headgate.cache.filter.CacheExplainer;
 import io.headgate.cache.store.ResponseCache;
 import io.headgate.component.NodeComponent;
 import io.headgate.component.NodeContext;
+import io.headgate.component.StatusRows;
 import io.headgate.configuration.cache.CacheConfig;
+import io.headgate.configuration.explain.CacheExplanation;
+import io.headgate.configuration.explain.CachedRouteRequest;
 import io.headgate.configuration.filter.cache.CachePolicy;
 import io.headgate.configuration.filter.spi.FilterPosition;
 import io.headgate.configuration.filter.spi.FilterProvider;
@@ -43,6 +47,11 @@ public final class CacheComponent implements NodeComponent, FilterProvider {
     public @Nullable DiskTier disk() {
         CacheService running = service;
         return running == null ? null : running.disk();
+    }
+
+    /** Explains the part of the cache in a request. Not for an event loop. */
+    public CacheExplanation explain(CachedRouteRequest request) {
+        return CacheExplainer.explain(request, cache());
     }
 
     private synchronized CacheService service() {
@@ -113,6 +122,14 @@ public final class CacheComponent implements NodeComponent, FilterProvider {
         CacheService running = service;
         if (running != null) {
             running.maintain();
+        }
+    }
+
+    @Override
+    public void report(StatusRows status) {
+        CacheService running = service;
+        if (running != null && active != null) {
+            status.put(CacheRow.RELATION, running.status());
         }
     }
 

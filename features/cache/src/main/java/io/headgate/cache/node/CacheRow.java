@@ -28,15 +28,20 @@ public record CacheRow(Memory memory, Disk disk) {
             long entries,
             long bytes,
             long maxBytes,
+            long writes,
+            long skippedWrites,
+            long evictions,
+            long damaged,
+            long errors,
             @Nullable String problem) {
-        public static final Disk NONE = new Disk(0, 0, 0, /* problem= */ null);
+        public static final Disk NONE = new Disk(0, 0, 0, 0, 0, 0, 0, 0, /* problem= */ null);
     }
 
     public static final Relation<CacheRow> RELATION = Relation.<CacheRow>of("responseCache")
             .with(
                     count(
                             "entries",
-                            "Entries in the cache's memory.",
+                            "Responses in the cache's memory.",
                             row -> row.memory.entries,
                             gauge("headgate_cache_entries"),
                             shown("ENTRIES")),
@@ -59,13 +64,13 @@ public record CacheRow(Memory memory, Disk disk) {
                             shown("MAX ENTRY")),
                     count(
                             "evictions",
-                            "Entries that were evicted from memory to make room.",
+                            "Responses that were evicted, or not admitted, for lack of memory.",
                             row -> row.memory.evictions,
                             counter("headgate_cache_evictions_total"),
                             shown("EVICTED")),
                     count(
                             "fills",
-                            "Fetches in flight whose response may be stored.",
+                            "Fetches in flight that other requests can wait for.",
                             row -> row.memory.fills,
                             gauge("headgate_cache_fills")),
                     optionalText(
@@ -90,6 +95,31 @@ public record CacheRow(Memory memory, Disk disk) {
                             row -> row.disk.maxBytes,
                             gauge("headgate_cache_max_disk_bytes"),
                             shown("MAX DISK")),
+                    count(
+                            "diskWrites",
+                            "Entries that were written to disk.",
+                            row -> row.disk.writes,
+                            counter("headgate_cache_disk_writes_total")),
+                    count(
+                            "diskSkippedWrites",
+                            "Entries that were not written, because the disk was slow, full or failing.",
+                            row -> row.disk.skippedWrites,
+                            counter("headgate_cache_disk_skipped_writes_total")),
+                    count(
+                            "diskEvictions",
+                            "Entries that were deleted from disk to make room.",
+                            row -> row.disk.evictions,
+                            counter("headgate_cache_disk_evictions_total")),
+                    count(
+                            "diskDamaged",
+                            "Files of the cache that were deleted because they were damaged or unusable.",
+                            row -> row.disk.damaged,
+                            counter("headgate_cache_disk_damaged_total")),
+                    count(
+                            "diskErrors",
+                            "File operations of the cache that failed.",
+                            row -> row.disk.errors,
+                            counter("headgate_cache_disk_errors_total")),
                     flag(
                             "isDiskFailing",
                             "Whether the disk tier has a problem.",

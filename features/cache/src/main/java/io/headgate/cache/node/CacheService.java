@@ -1,8 +1,10 @@
 package io.headgate.cache.node;
 
+import io.headgate.cache.disk.DiskStats;
 import io.headgate.cache.disk.DiskTier;
 import io.headgate.cache.filter.CacheFilter;
 import io.headgate.cache.purge.PurgeLog;
+import io.headgate.cache.store.CacheStats;
 import io.headgate.cache.store.ResponseCache;
 import io.headgate.component.NodeContext;
 import io.headgate.configuration.cache.CacheConfig;
@@ -50,8 +52,32 @@ final class CacheService {
         return disk;
     }
 
-    CacheSizes sizes() {
-        return sizes;
+    CacheRow status() {
+        CacheStats memory = cache.stats();
+        DiskTier tier = disk;
+        return new CacheRow(
+                new CacheRow.Memory(
+                        memory.entries(),
+                        memory.memoryBytes(),
+                        memory.maxMemoryBytes(),
+                        memory.maxEntryBytes(),
+                        memory.evictions(),
+                        memory.fills(),
+                        sizes.problem()),
+                tier == null ? CacheRow.Disk.NONE : status(tier.stats()));
+    }
+
+    private static CacheRow.Disk status(DiskStats disk) {
+        return new CacheRow.Disk(
+                disk.entries(),
+                disk.bytes(),
+                disk.maxBytes(),
+                disk.writes(),
+                disk.skippedWrites(),
+                disk.evictions(),
+                disk.damaged(),
+                disk.errors(),
+                disk.problem());
     }
 
     /** Opens the disk tier if there is none, so that the first request can be served from it. */

@@ -3,6 +3,7 @@ package io.headgate.cache.node;
 import com.sun.management.OperatingSystemMXBean;
 import io.headgate.configuration.cache.CacheConfig;
 import java.lang.management.ManagementFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sizes of the cache on one node. A fleet has one configuration, which must not exhaust its smallest node.
@@ -28,5 +29,14 @@ record CacheSizes(long memoryBytes, long configuredMemoryBytes, long maxEntryByt
         long largest = Math.min(memory / CacheConfig.MIN_ENTRIES, 1L << 30);
         long maxEntry = config.maxEntryBytes() > 0 ? Math.min(config.maxEntryBytes(), largest) : largest;
         return new CacheSizes(memory, wanted, maxEntry, config.diskBytes());
+    }
+
+    /** Returns why the memory is less than configured, or null. */
+    @Nullable
+    String problem() {
+        return configuredMemoryBytes <= memoryBytes
+                ? null
+                : "cache.memory is " + (configuredMemoryBytes >> 20) + "MiB, but the cache uses " + (memoryBytes >> 20)
+                        + "MiB, a quarter of this node's memory. Lower it, or give the node more memory.";
     }
 }

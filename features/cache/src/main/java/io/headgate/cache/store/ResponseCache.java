@@ -449,6 +449,11 @@ public final class ResponseCache {
 
     /** Returns what the memory tier knows about a {@code CacheUrl}. Visits every entry if it knows the URL. */
     public List<CacheListing> find(String url) {
+        return find(url, _ -> true);
+    }
+
+    /** Like {@link #find(String)}, for some keys. */
+    public List<CacheListing> find(String url, Predicate<CacheKey> keys) {
         CachedResource resource = resources.getIfPresent(url);
         List<CacheListing> found = new ArrayList<>();
         if (resource == null) {
@@ -456,7 +461,7 @@ public final class ResponseCache {
         }
         for (CacheEntry entry : entries.asMap().values()) {
             Provenance provenance = entry.provenance();
-            if (!provenance.resource().equals(resource) || !isValid(entry)) {
+            if (!provenance.resource().equals(resource) || !keys.test(entry.key()) || !isValid(entry)) {
                 continue;
             }
             if (entry instanceof PassMarker marker) {

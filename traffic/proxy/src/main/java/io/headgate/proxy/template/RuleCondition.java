@@ -1,5 +1,7 @@
 package io.headgate.proxy.template;
 
+import io.headgate.http.MatchContext;
+import io.headgate.http.RequestHead;
 import io.headgate.http.RequestPath;
 import io.headgate.http.RouteTable;
 import io.headgate.http.TextRegex;
@@ -35,10 +37,14 @@ public sealed interface RuleCondition {
     /** Holds if the table has a route for the request, which gives it a route's guards against ambiguous paths. */
     record OnRequest(RouteTable<?> table) implements RuleCondition {
         RuleCondition decide(FilteredContext context) {
+            return decide(context.request().head(), context.request().path(), context);
+        }
+
+        private RuleCondition decide(RequestHead head, RequestPath ownPath, MatchContext context) {
             // A lookup records its outcome in the path, and the request's own has to keep that of its route.
             var path = new RequestPath();
-            path.copyFrom(context.request().path());
-            if (table.find(context.request().head(), path, context) != null) {
+            path.copyFrom(ownPath);
+            if (table.find(head, path, context) != null) {
                 return Known.TRUE;
             }
             return path.isUndecided() ? Undecidable.GAVE_UP : path.isAmbiguous() ? Undecidable.AMBIGUOUS : Known.FALSE;
@@ -60,8 +66,13 @@ public sealed interface RuleCondition {
 
     /** Returns false if the request alone rules the condition out, and true if it holds or cannot be decided. */
     default boolean mayHold(FilterContext request) {
-        var context = new FilteredContext(request);
-        return reduce(part -> part instanceof OnRequest known ? known.decide(context) : part) != Known.FALSE;
+        return mayHold(request.head(), request.path(), new FilteredContext(request));
+    }
+
+    /** Like {@link #mayHold(FilterContext)}, for a request that is only matched against routes. */
+    default boolean mayHold(RequestHead head, RequestPath path, MatchContext context) {
+        return reduce(part -> part instanceof OnRequest known ? known.decide(head, path, context) : part)
+                != Known.FALSE;
     }
 
     /** Returns the condition that remains when {@code decide} has replaced those on the request or the response. */

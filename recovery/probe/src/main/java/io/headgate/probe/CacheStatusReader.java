@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Reads the part of Headgate's response cache from {@code Cache-Status} (RFC 9211). Stateless. */
-final class CacheStatusHeader {
+final class CacheStatusReader {
     static final String NAME = "Cache-Status";
 
-    private CacheStatusHeader() {}
+    private CacheStatusReader() {}
 
     /** Returns whether a Headgate cache has served a stored response that no endpoint has confirmed just now. */
     static boolean isUnconfirmedHit(List<String> lines) {

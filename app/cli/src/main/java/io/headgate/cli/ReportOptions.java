@@ -1,13 +1,9 @@
-package io.headgate.cli.dns;
+package io.headgate.cli;
 
 import io.headgate.base.ErrorText;
 import io.headgate.base.Json;
-import io.headgate.cli.AdminClient;
-import io.headgate.cli.AdminOptions;
-import io.headgate.cli.CommandError;
-import io.headgate.cli.OutputOption;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.EndpointAddress;
-import io.headgate.node.dns.DnsExplainer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.ConnectException;
@@ -21,11 +17,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/**
- * The options of {@code headgate dns} that select a running node or a file as the source of a report, and its output
- * format.
- */
-final class DnsReportOptions {
+/** The options that select a running node or a file as the source of a report, and its output format. */
+public final class ReportOptions {
 
     @Mixin
     private AdminOptions node = new AdminOptions();
@@ -40,20 +33,19 @@ final class DnsReportOptions {
     @Mixin
     private OutputOption output = new OutputOption();
 
-    /** An answer that is none: what is wrong. */
     private record Refusal(String error) {}
 
     /**
-     * Asks and prints.
+     * Gets a report and prints it.
      *
-     * @param path of the node's page, with the query
-     * @param type what the page is
-     * @param ofFile the same from a file
-     * @param text the same for people
+     * @param path the admin route, with its query
+     * @param type the type of its response
+     * @param ofFile computes the report from a file
+     * @param text formats the report for a terminal
      * @return the exit code
      */
-    <T> int ask(
-            CommandSpec spec, String path, Class<T> type, Function<DnsExplainer, T> ofFile, Function<T, String> text) {
+    public <T> int ask(
+            CommandSpec spec, String path, Class<T> type, Function<Configuration, T> ofFile, Function<T, String> text) {
         Path local = file;
         try {
             Function<T, String> shown = switch (output.format()) {
@@ -64,7 +56,7 @@ final class DnsReportOptions {
             out.print(
                     local == null
                             ? ofNode(node.client(spec), path).told(type, shown)
-                            : shown.apply(ofFile.apply(DnsExplainer.ofFile(AdminOptions.read(spec, local)))));
+                            : shown.apply(ofFile.apply(AdminOptions.read(spec, local))));
             out.flush();
             return CommandLine.ExitCode.OK;
         } catch (IOException | IllegalArgumentException e) {
@@ -89,7 +81,7 @@ final class DnsReportOptions {
         return reply;
     }
 
-    static String encoded(String text) {
+    public static String encoded(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 }
