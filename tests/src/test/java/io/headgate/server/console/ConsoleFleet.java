@@ -232,7 +232,7 @@ final class ConsoleFleet implements AutoCloseable {
               static.example.com:
                 listeners: [web]
                 dns: { policy: all, sites: [east, west] }
-                routes: [{ name: assets, pool: storefront }]
+                routes: [{ name: assets, pool: storefront, cache: true }]
               www.example.com:
                 listeners: [web]
                 dns: { policy: nearest, map: world, sites: [east, west], ttl: 2s }

@@ -152,7 +152,8 @@ final class ActionPages {
             } else if (EnumSet.of(ConsoleAction.REPLAY, ConsoleAction.RETRY_ALL).contains(action)) {
                 view.add(performInSteps(request, action, parameters));
             } else if (EnumSet.of(ConsoleAction.PURGE, ConsoleAction.PURGE_ALL).contains(action)) {
-                CachePage.addPurgeResult(view, request.call("POST", action.path, parameters, body(request, action)));
+                CachePage.purgeResult(request.call("POST", action.path, parameters, body(request, action)))
+                        .forEach(view::add);
             } else {
                 DataRow result = request.call("POST", action.path, parameters, body(request, action));
                 // The effect of a promotion depends on the rollout's state.

@@ -149,23 +149,25 @@ final class CachePage {
         return Json.line(lists);
     }
 
-    /** Adds the result of a purge to a page. */
-    static void addPurgeResult(PageView view, DataRow result) {
+    /** Returns the banners for the result of a purge. */
+    static List<Banner> purgeResult(DataRow result) {
+        List<Banner> banners = new ArrayList<>();
         List<DataRow> pending = result.rows("pending");
         int purged = Math.max(pending.isEmpty() ? 1 : 0, result.texts("purged").size());
         if (pending.isEmpty()) {
-            view.add(new Banner(StatusLevel.GOOD, "Done. Purged on " + Formats.count(purged, "node") + "."));
+            banners.add(new Banner(StatusLevel.GOOD, "Done. Purged on " + Formats.count(purged, "node") + "."));
         } else {
             List<String> lines = new ArrayList<>();
             pending.forEach(node -> lines.add(node.text("node") + ": " + node.text("state")));
             lines.add("A pending node may serve the old responses until it reaches the store. Then it catches up.");
-            view.add(new Banner(
+            banners.add(new Banner(
                     StatusLevel.WARNING,
                     "Purged on " + Formats.count(purged, "node") + ", and pending on " + pending.size() + ".",
                     lines));
         }
         if (!result.texts("warnings").isEmpty()) {
-            view.add(new Banner(StatusLevel.WARNING, "Warnings", result.texts("warnings")));
+            banners.add(new Banner(StatusLevel.WARNING, "Warnings", result.texts("warnings")));
         }
+        return banners;
     }
 }

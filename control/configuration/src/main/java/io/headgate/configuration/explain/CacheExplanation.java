@@ -15,7 +15,7 @@ public record CacheExplanation(String outcome, @Nullable String bypass, List<Ent
     /**
      * A stored response, or the note that the last response was not stored.
      *
-     * @param state {@code fresh}, {@code stale} or {@code not-stored}
+     * @param state "fresh", "stale" or "not-stored"
      * @param ageSeconds the response's age, or the time since it was not stored
      * @param ttlSeconds the remaining lifetime, which is negative if the response is stale; null if it was not stored
      * @param vary the names of the request headers that select the variant
