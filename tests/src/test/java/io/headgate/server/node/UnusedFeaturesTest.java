@@ -27,6 +27,7 @@ final class UnusedFeaturesTest {
     private static final Set<String> IN_SIGNATURES = Set.of(
             "io.headgate.kubernetes.client.KubeconfigPolicy",
             "io.headgate.kubernetes.client.KubeconfigPolicy$Unrestricted",
+            "io.headgate.cache.purge.PurgeResult",
             "io.headgate.sql.session.SqlEngine",
             "io.headgate.sql.error.SqlException",
             "io.headgate.sql.spi.PriorityWork",
