@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 public final class ClientConditions {
     private static final ClientConditions NONE = new ClientConditions(null, null, null, null);
     private static final byte[] DATE = ByteSink.ascii("date");
-    private static final byte[] ACCEL_REDIRECT = ByteSink.ascii("x-accel-redirect");
     private static final String WEAK = "W/";
 
     private final @Nullable String ifNoneMatch;
@@ -52,18 +51,13 @@ public final class ClientConditions {
         return ifNoneMatch == null && ifModifiedSince == null && range == null;
     }
 
-    public boolean hasRange() {
-        return range != null;
-    }
-
     /**
      * Evaluates the request against a stored response. Several ranges select the whole body.
      *
      * @param bodyLength -1 if it is not known yet; the range is then ignored
      */
     public Selection select(StoredHead head, long bodyLength) {
-        // With X-Accel-Redirect, the conditions apply to the response that replaces this one.
-        if (isEmpty() || head.status() >= 300 || StoredLines.find(head.lines(), ACCEL_REDIRECT) != null) {
+        if (isEmpty() || head.status() >= 300) {
             return Selection.Whole.INSTANCE;
         }
         if (clientHas(head)) {

@@ -12,6 +12,7 @@ public enum NotStoredReason {
     NO_LIFETIME("The response is not fresh and has no validator. Send max-age, or set the route's ttl."),
     AUTHORIZATION("The request had Authorization, and the response lacks public, s-maxage or must-revalidate."),
     CONNECTION_AUTH("The response belongs to NTLM or Negotiate authentication, which applies to one connection."),
+    ACCEL_REDIRECT("The response has X-Accel-Redirect, with which the endpoint authorises one download."),
     STREAM("The response is an event stream, gRPC or multipart/x-mixed-replace, or has X-Accel-Buffering: no."),
     TRAILERS("The response has trailers, which the cache does not store."),
     TOO_MANY_TAGS("The response has more than 1024 tags. A purge could miss it if some were left out."),
@@ -19,8 +20,7 @@ public enum NotStoredReason {
     CHANGED("The endpoint's 304 has another validator than the stored response, or a new name in Vary."),
     TOO_LARGE("The body is larger than cache.max-entry-size."),
     CLOSE_DELIMITED("The body ends with the connection, so it may be truncated. Send Content-Length or chunks."),
-    MEMORY_FULL("The cache had no memory for the body. Raise cache.memory."),
-    METHOD("Only responses to GET are stored.");
+    MEMORY_FULL("The cache had no memory for the body. Raise cache.memory.");
 
     private final String code = name().toLowerCase(Locale.ROOT).replace('_', '-');
     private final String explanation;

@@ -191,6 +191,9 @@ public final class ResponseRules {
                 return NotStoredReason.CONNECTION_AUTH;
             }
         }
+        if (headers.has("x-accel-redirect")) {
+            return NotStoredReason.ACCEL_REDIRECT;
+        }
         if (isStream(headers)) {
             return NotStoredReason.STREAM;
         }

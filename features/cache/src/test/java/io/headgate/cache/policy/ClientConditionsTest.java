@@ -54,8 +54,8 @@ class ClientConditionsTest {
     }
 
     @Test
-    void errorsAndInternalRedirectsAreServedWhole() {
-        for (StoredHead head : List.of(stored(404, FRESH), stored(200, FRESH + " | X-Accel-Redirect: /a"))) {
+    void errorsAndRedirectsAreServedWhole() {
+        for (StoredHead head : List.of(stored(404, FRESH), stored(301, FRESH))) {
             assertThat(select("If-None-Match: *", head)).isInstanceOf(Selection.Whole.class);
             assertThat(select("Range: bytes=0-0", head)).isInstanceOf(Selection.Whole.class);
         }

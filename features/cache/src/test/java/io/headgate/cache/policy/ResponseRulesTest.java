@@ -164,6 +164,7 @@ class ResponseRulesTest {
                 200 Expires: <+60> | Content-Type: application/grpc+proto -> stream
                 200 Expires: <+60> | Content-Type: multipart/x-mixed-replace -> stream
                 200 Expires: <+60> | X-Accel-Buffering: no -> stream
+                200 Expires: <+60> | X-Accel-Redirect: /files/a -> accel-redirect
                 200 Expires: <+60> | Trailer: Digest -> trailers
                 401 Expires: <+60> | WWW-Authenticate: Basic realm="a", Negotiate -> connection-auth
                 304 Expires: <+60> -> status

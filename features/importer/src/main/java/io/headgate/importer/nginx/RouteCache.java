@@ -49,14 +49,14 @@ final class RouteCache {
     void addTo(OutputMap route) {
         scope.use(module + "_cache").ifPresent(directive -> {
             try {
-                translate(directive, route).ifPresent(cache -> route.put("cache", cache));
+                translate(directive).ifPresent(cache -> route.put("cache", cache));
             } catch (UntranslatableException e) {
                 e.directive().entry().unsupported(e.advice() + " Routes that depend on it have no cache.");
             }
         });
     }
 
-    private Optional<OutputMap> translate(NginxDirective directive, OutputMap route) {
+    private Optional<OutputMap> translate(NginxDirective directive) {
         ValueTemplate name = lookups.fixed(request, directive, value(directive, directive.arg(0)));
         if (!name.isLiteral()) {
             throw new UntranslatableException(directive, "Select the zone with a map of fixed names.");
@@ -77,9 +77,6 @@ final class RouteCache {
         conditions.forEach((value, condition) -> TextConditions.requireTestable(request, condition, value));
         if (conditions.size() > MAX_CONDITIONS) {
             throw new UntranslatableException(directive, "A cache has at most " + MAX_CONDITIONS + " conditions.");
-        }
-        if (route.has("accel-redirect")) {
-            checkAccelRedirect(directive);
         }
         OutputMap key = key(directive);
 
@@ -106,18 +103,6 @@ final class RouteCache {
             }
         });
         return Optional.of(cache);
-    }
-
-    /** nginx never stores a response with X-Accel-Redirect, with which an endpoint may authorise a download. */
-    private void checkAccelRedirect(NginxDirective directive) {
-        String difference = "Headgate also stores responses with X-Accel-Redirect";
-        request.server.accelTarget().ifPresent(location -> {
-            throw new UntranslatableException(
-                    directive,
-                    difference + ", which may protect " + location.lastArg() + ". Where the endpoint sends none, add"
-                            + " that header to " + module + "_ignore_headers.");
-        });
-        directive.entry().differs(difference + ".");
     }
 
     /** Expands an argument to exactly the text that nginx has, or fails. */

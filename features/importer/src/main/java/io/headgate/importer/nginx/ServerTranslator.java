@@ -55,7 +55,6 @@ final class ServerTranslator {
     private final Set<String> directiveNames = new HashSet<>();
     private final List<NginxListener> listeners;
     private final @Nullable ClientAuthSettings hostClientAuth;
-    private final @Nullable NginxDirective accelTarget;
 
     ServerTranslator(
             NginxTranslation translation,
@@ -79,7 +78,6 @@ final class ServerTranslator {
         List<NginxDirective> descendants = scope.block().descendants().toList();
 
         descendants.forEach(directive -> directiveNames.add(directive.name()));
-        accelTarget = hasInternalLocations() ? findAccelTarget(scope, descendants) : null;
         scope.own("location").stream()
                 .filter(location ->
                         location.args().size() == 1 && location.arg(0).startsWith("@"))
@@ -241,28 +239,6 @@ final class ServerTranslator {
 
     boolean hasInternalLocations() {
         return directiveNames.contains("internal");
-    }
-
-    /** Returns an internal location to which no directive leads, so that it seems meant for X-Accel-Redirect. */
-    Optional<NginxDirective> accelTarget() {
-        return Optional.ofNullable(accelTarget);
-    }
-
-    private static @Nullable NginxDirective findAccelTarget(NginxScope scope, List<NginxDirective> descendants) {
-        var targets = new TreeSet<String>();
-        Stream.concat(scope.all("error_page").stream(), descendants.stream())
-                .filter(directive -> directive.name().matches("error_page|auth_request|mirror|try_files"))
-                .forEach(directive -> targets.add(directive.lastArg()));
-        return descendants.stream()
-                .filter(location -> location.name().equals("location")
-                        && !location.children("internal").isEmpty()
-                        && !location.lastArg().startsWith("@"))
-                .filter(location -> {
-                    String path = LocationOrder.Selector.of(location).text();
-                    return targets.subSet(path, path + Character.MAX_VALUE).isEmpty();
-                })
-                .findFirst()
-                .orElse(null);
     }
 
     boolean hasBasicAuthentication() {

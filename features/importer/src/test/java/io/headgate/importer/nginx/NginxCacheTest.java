@@ -74,7 +74,6 @@ final class NginxCacheTest extends NginxImportFixture {
                 "proxy_cache_key $request_uri$request_body;",
                 "proxy_cache_key $request_uri$remote_user;",
                 "set $s 0; if ($geoip_city) { set $s 1; } proxy_no_cache $s;",
-                "location /files/ { internal; root /srv; }",
                 // nginx has these values from before the internal redirect.
                 "location /a { set $s 1; try_files $uri /index; } proxy_no_cache $s;",
                 "location /a { try_files $uri /index; } if ($uri ~ ^/a) { set $s 1; } proxy_no_cache $s;",
@@ -138,13 +137,6 @@ final class NginxCacheTest extends NginxImportFixture {
         assertThat(completeOutput("location / { " + CACHED + " }"))
                 .contains("cache:")
                 .doesNotContain("allow-credentials");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"error_page 502 /files/502.html;", "proxy_ignore_headers X-Accel-Redirect;"})
-    void anInternalLocationThatIsNotForDownloadsLeavesTheCache(String directive) throws IOException {
-        assertThat(completeOutput(site(directive + " location /files/ { internal; } location / { " + CACHED + " }")))
-                .contains("allow-credentials");
     }
 
     @Test

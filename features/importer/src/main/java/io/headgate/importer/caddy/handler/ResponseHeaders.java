@@ -94,8 +94,8 @@ final class ResponseHeaders {
         List<CaddyDirective> defaults =
                 lines.stream().filter(line -> line.name().startsWith("?")).toList();
         lines.removeIf(line -> line.name().matches("defer|match|\\?.*"));
-        var group =
-                new Group(HeaderLines.readForResponse(lines, placeholders), guard, onResponse, /* isDefault= */ false);
+        var group = new Group(
+                HeaderOperations.readForResponse(lines, placeholders), guard, onResponse, /* isDefault= */ false);
         if (isDeferred) {
             deferred.addFirst(group);
         } else {
@@ -108,7 +108,7 @@ final class ResponseHeaders {
         }
         if (!defaults.isEmpty()) {
             deferred.addFirst(new Group(
-                    HeaderLines.readForResponse(defaults, placeholders), guard, List.of(), /* isDefault= */ true));
+                    HeaderOperations.readForResponse(defaults, placeholders), guard, List.of(), /* isDefault= */ true));
         }
     }
 

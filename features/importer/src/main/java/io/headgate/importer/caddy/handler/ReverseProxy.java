@@ -46,7 +46,7 @@ final class ReverseProxy {
     private static boolean mayRestrict(CaddyDirective option) {
         return switch (option.name()) {
             case "handle_response", "method" -> true;
-            case "header_up" -> HeaderLines.isUntranslatableRestriction(option.inner());
+            case "header_up" -> HeaderOperations.isUntranslatableRestriction(option.inner());
             default -> false;
         };
     }
@@ -88,8 +88,8 @@ final class ReverseProxy {
         }
         OutputMap route = OutputMap.of("pool", context.pool(pool.name(), pool.settings()))
                 .putAll(settings)
-                .putAll(state.proxyRoute(directive, HeaderLines.readForResponse(down, state.placeholders())));
-        state.writeRequest(defaults, keptHeaders(trusted), HeaderLines.read(up, state.placeholders()), route);
+                .putAll(state.proxyRoute(directive, HeaderOperations.readForResponse(down, state.placeholders())));
+        state.writeRequest(defaults, keptHeaders(trusted), HeaderOperations.read(up, state.placeholders()), route);
         return route;
     }
 

@@ -408,10 +408,10 @@ public final class SiteTranslator {
             case "uri" -> PathRewrites.uri(directive, request);
             case "header" -> state.changeResponseHeaders(directive, /* guard= */ null);
             case "request_header" -> {
-                if (HeaderLines.isUntranslatableRestriction(directive.inner())) {
+                if (HeaderOperations.isUntranslatableRestriction(directive.inner())) {
                     throw new NoEquivalentException("Headgate edits headers by name, and sets Host only as a whole.");
                 }
-                HeaderLines.read(directive.inner(), state.placeholders()).ifPresent(state::changeRequestHeader);
+                HeaderOperations.read(directive.inner(), state.placeholders()).ifPresent(state::changeRequestHeader);
             }
             case "request_body" -> limitBody(directive, state);
             case "encode" -> state.filters().put("compress", EncodeDirective.translate(directive));

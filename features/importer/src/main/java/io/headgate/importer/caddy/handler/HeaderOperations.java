@@ -17,7 +17,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** Reads the lines of {@code header}, {@code request_header}, {@code header_up} and {@code header_down}. Stateless. */
-final class HeaderLines {
+final class HeaderOperations {
     private static final String GENERATED = "forwarded|x-forwarded-(for|host|port|proto)|x-real-ip|x-request-id";
     private static final String PREFIX_REMOVAL = "-[\\w.-]+\\*";
 
@@ -29,7 +29,7 @@ final class HeaderLines {
             HeaderEdit.Kind.REMOVE_PREFIX,
             HeaderEdit.Kind.REPLACE);
 
-    private HeaderLines() {}
+    private HeaderOperations() {}
 
     /** Like {@link #read(List, CaddyPlaceholders)}, for a response. */
     static List<HeaderEdit> readForResponse(List<CaddyDirective> lines, CaddyPlaceholders placeholders) {
