@@ -1,6 +1,7 @@
 package io.headgate.rollout.analysis;
 
 import io.headgate.configuration.explain.MatchSummary;
+import io.headgate.configuration.filter.cache.CachePolicy;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.MatchConfig;
 import io.headgate.configuration.model.RouteConfig;
@@ -61,16 +62,22 @@ final class RouteSampler {
         }
         // Other conditions divide the requests differently, and then only a route's 5xx responses are its own fault.
         boolean isComparable = stable != null && matches(stable).equals(matches(host));
+        boolean hadCache = stable != null && stable.routes().stream().anyMatch(RouteSampler::hasCache);
         String hostSeries = "host " + host.id();
         var whole = new Interval(new RouteStats(), new RouteStats());
         FailureTally concerned = FailureTally.ZERO;
         Map<String, Integer> occurrences = new HashMap<>();
-        for (RouteConfig route : host.routes()) {
+        for (int index = 0; index < host.routes().size(); index++) {
+            RouteConfig route = host.routes().get(index);
             // The names of unnamed routes change with their positions.
             String match = MatchSummary.of(route.match());
             String series = host.id() + " " + match + " " + occurrences.merge(match, 1, Integer::sum);
             var interval =
                     new Interval(before.getOrDefault(route.name(), NOTHING), after.getOrDefault(route.name(), NOTHING));
+            // Hits say nothing about a change, unless it adds the cache: then the past to compare with has them too.
+            if (stable == null || (isComparable ? hasCache(stable.routes().get(index)) : hadCache)) {
+                interval = new Interval(interval.start.behindCache(), interval.end.behindCache());
+            }
             interval.start.addTo(whole.start);
             interval.end.addTo(whole.end);
             if (scope.includes(host, route)) {
@@ -87,6 +94,10 @@ final class RouteSampler {
         tallies(hostSeries, host, whole, isCandidate)
                 .forEach((signal, counts) -> into.add(SignalReading.of(hostSeries, signal, counts)));
         return concerned;
+    }
+
+    private static boolean hasCache(RouteConfig route) {
+        return route.filter(CachePolicy.class).isPresent();
     }
 
     private static List<MatchConfig> matches(HostConfig host) {

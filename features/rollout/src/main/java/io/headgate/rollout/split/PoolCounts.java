@@ -37,7 +37,8 @@ record PoolCounts(
         }
     }
 
-    static PoolCounts of(RouteStats stats) {
+    static PoolCounts of(RouteStats all) {
+        RouteStats stats = all.behindCache();
         return new PoolCounts(
                 stats.responses(5),
                 stats.responses(4) - stats.notFound(),

@@ -12,6 +12,8 @@ import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.configuration.read.ConfigCache;
 import io.headgate.configuration.rollout.RolloutSignal;
+import io.headgate.proxy.filter.CacheCounter;
+import io.headgate.proxy.filter.CacheOutcome;
 import io.headgate.proxy.stats.ProxyStats;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -92,6 +94,44 @@ class NodeSamplerTest {
                         "host shop 5xx 5 of 20 (25.0%)",
                         "host shop not-found 10 of 20 (50.0%)");
         assertThat(failures(sampler)).isEmpty();
+    }
+
+    private void serveFromCache(int requests, CacheOutcome outcome, int status) {
+        respond(0, requests, status, FAST_NANOS);
+        events.add(stats -> IntStream.range(0, requests)
+                .forEach(_ -> stats.route("shop", "shop[0]")
+                        .passedCache(outcome, status, FAST_NANOS, /* isEarlier= */ false)));
+    }
+
+    @Test
+    void aCacheNeitherHidesFailuresNorVerifiesAChange() throws IOException {
+        var scope = AnalysisScope.general(List.of(), List.of());
+        var sampler = new NodeSampler(scope, configuration(8080, "[{ pool: app, cache: true }]"), counters());
+        serveFromCache(1_000, CacheOutcome.HIT, 200);
+        serveFromCache(100, CacheOutcome.HIT, 404);
+        assertThat(sampler.next(counters()).successes()).isZero();
+
+        serveFromCache(1_000, CacheOutcome.HIT, 200);
+        serveFromCache(50, CacheOutcome.UPDATING, 200);
+        serveFromCache(3, CacheOutcome.STALE, 200);
+        serveFromCache(4, CacheOutcome.MISS, 503);
+        events.add(stats -> {
+            stats.route("shop", "shop[0]").add(CacheCounter.BACKGROUND_FETCHES, 3);
+            stats.route("shop", "shop[0]").add(CacheCounter.BACKGROUND_FAILURES, 2);
+        });
+        assertThat(failures(sampler))
+                .containsExactly("route shop[0] (prefix /) 5xx 9 of 10 (90.0%)", "host shop 5xx 9 of 10 (90.0%)");
+    }
+
+    @Test
+    void aChangeThatAddsTheCacheIsComparedByAllResponses() throws IOException {
+        var scope = AnalysisScope.general(List.of(), List.of());
+        var sampler = new NodeSampler(scope, configuration(8080, "[{ pool: app }]"), counters());
+        sampler.serve(configuration(8080, "[{ pool: app, cache: true }]"), /* hasCandidate= */ true);
+        serveFromCache(99, CacheOutcome.HIT, 200);
+        serveFromCache(1, CacheOutcome.MISS, 404);
+
+        assertThat(failures(sampler)).contains("host shop not-found 1 of 100 (1.0%)");
     }
 
     @Test

@@ -862,6 +862,14 @@ public final class Exchange {
         RouteStats ofPool = canaryStats();
         if (ofPool != null && status > 0) {
             ofPool.finished(status, nowNanos - startNanos);
+            countCache(ofPool, nowNanos);
+        }
+    }
+
+    private void countCache(RouteStats stats, long nowNanos) {
+        CacheUse use = cacheUse();
+        if (use != null) {
+            stats.passedCache(use.outcome(), status, nowNanos - startNanos, worker.isBeforeSwap(startNanos));
         }
     }
 
@@ -871,6 +879,7 @@ public final class Exchange {
         RouteStats counted = routeStats;
         if (counted != null && status > 0) {
             counted.finished(status, nowNanos - startNanos);
+            countCache(counted, nowNanos);
             if (status / 100 == 5 && worker.isBeforeSwap(startNanos)) {
                 counted.failedEarlier();
             } else if (status == 429 && reason != null) {

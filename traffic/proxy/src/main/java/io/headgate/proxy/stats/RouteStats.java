@@ -1,5 +1,6 @@
 package io.headgate.proxy.stats;
 
+import io.headgate.proxy.filter.CacheCounter;
 import io.headgate.proxy.filter.CacheOutcome;
 import io.headgate.proxy.filter.RouteCounters;
 import java.util.HashMap;
@@ -46,6 +47,12 @@ public final class RouteStats implements RouteCounters {
     private long retries;
     private long cancelled;
     private long readTimeouts;
+
+    /** The part of the responses that a cache has served without a successful fetch; null until there is one. */
+    private @Nullable RouteStats stored;
+
+    /** The failed fetches that stale responses have hidden, as responses with 502; null until there is one. */
+    private @Nullable RouteStats hiddenFailures;
     /** The counters of the route's filters, each in an array of one element. */
     private final Map<Enum<?>, long[]> filterCounters = new HashMap<>();
 
@@ -94,6 +101,58 @@ public final class RouteStats implements RouteCounters {
         earlierErrors++;
     }
 
+    /**
+     * Notes the part that a cache has had in a {@link #finished} request.
+     *
+     * @param isEarlier whether the request began before the last swap of the configuration
+     */
+    public void passedCache(CacheOutcome outcome, int status, long latencyNanos, boolean isEarlier) {
+        if (outcome != CacheOutcome.HIT && outcome != CacheOutcome.UPDATING && outcome != CacheOutcome.STALE) {
+            return;
+        }
+        stored = stored == null ? new RouteStats() : stored;
+        stored.finished(status, latencyNanos);
+        stored.earlierErrors += isEarlier && status / 100 == 5 ? 1 : 0;
+        if (outcome == CacheOutcome.STALE) {
+            hiddenFailures = hiddenFailures == null ? new RouteStats() : hiddenFailures;
+            hiddenFailures.finished(502, latencyNanos);
+            hiddenFailures.earlierErrors += isEarlier ? 1 : 0;
+        }
+    }
+
+    /**
+     * Returns the responses as the endpoints have given them, for the analysis of a change. Cache hits are left out, a
+     * stale response that replaces an error counts as an error, and background fetches count as responses.
+     */
+    public RouteStats behindCache() {
+        if (stored == null && count(CacheCounter.BACKGROUND_FETCHES) == 0) {
+            return this;
+        }
+        var view = new RouteStats();
+        addTo(view);
+        view.addResponses(stored, -1);
+        view.addResponses(hiddenFailures, 1);
+        view.byClass[2] += count(CacheCounter.BACKGROUND_FETCHES) - count(CacheCounter.BACKGROUND_FAILURES);
+        view.byClass[5] += count(CacheCounter.BACKGROUND_FAILURES);
+        return view;
+    }
+
+    private void addResponses(@Nullable RouteStats others, int sign) {
+        if (others == null) {
+            return;
+        }
+        for (int i = 0; i < byClass.length; i++) {
+            byClass[i] += sign * others.byClass[i];
+        }
+        for (int i = 0; i < buckets.length; i++) {
+            buckets[i] += sign * others.buckets[i];
+        }
+        latencySumNanos += sign * others.latencySumNanos;
+        earlierErrors += sign * others.earlierErrors;
+        notFound += sign * others.notFound;
+        notModified += sign * others.notModified;
+    }
+
     /** Notes that the proxy itself has given a {@link #finished} request this 4xx status. */
     public void rejectedWith(int status) {
         // A missing file is no decision about the client.
@@ -129,11 +188,14 @@ public final class RouteStats implements RouteCounters {
     }
 
     public void addTo(RouteStats total) {
-        for (int i = 0; i < byClass.length; i++) {
-            total.byClass[i] += byClass[i];
+        total.addResponses(this, 1);
+        if (stored != null) {
+            total.stored = total.stored == null ? new RouteStats() : total.stored;
+            stored.addTo(total.stored);
         }
-        for (int i = 0; i < buckets.length; i++) {
-            total.buckets[i] += buckets[i];
+        if (hiddenFailures != null) {
+            total.hiddenFailures = total.hiddenFailures == null ? new RouteStats() : total.hiddenFailures;
+            hiddenFailures.addTo(total.hiddenFailures);
         }
         if (openBuckets != null) {
             long[] sums = total.ownOpenBuckets();
@@ -141,12 +203,8 @@ public final class RouteStats implements RouteCounters {
                 sums[i] += openBuckets[i];
             }
         }
-        total.latencySumNanos += latencySumNanos;
-        total.earlierErrors += earlierErrors;
         total.throttled += throttled;
         total.rejected += rejected;
-        total.notFound += notFound;
-        total.notModified += notModified;
         total.retries += retries;
         total.cancelled += cancelled;
         total.readTimeouts += readTimeouts;
