@@ -31,6 +31,7 @@
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-configuration</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-fleet</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-events</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-cache</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-certificates</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-delivery</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-autoscale</artifactId></dependency>

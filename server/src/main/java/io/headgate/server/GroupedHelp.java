@@ -30,7 +30,7 @@ final class GroupedHelp extends Help {
               certs, token, secret     Manage certificates, admin tokens, the nodes' secret
             Manage traffic and data:
               dns, limit, l4           Inspect DNS steering, rate limits, kernel forwarding
-              scale, delivery          Manage autoscaling and event delivery
+              cache, scale, delivery   Purge the cache; manage autoscaling, event delivery
               store, sql               Run or query the etcd-compatible store; run SQL
             Upgrade and fail over:
               handover                 Replace a running process without downtime

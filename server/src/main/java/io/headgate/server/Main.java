@@ -6,6 +6,7 @@ import io.headgate.base.ErrorText;
 import io.headgate.cli.CommandError;
 import io.headgate.cli.CommandSpecs;
 import io.headgate.cli.ContextCommand;
+import io.headgate.cli.cache.CacheCommand;
 import io.headgate.cli.cluster.ClusterCommand;
 import io.headgate.cli.config.ApplyCommand;
 import io.headgate.cli.config.CheckCommand;
@@ -57,6 +58,7 @@ import picocli.CommandLine.Model.CommandSpec;
 public final class Main {
     private static final Map<String, Supplier<CommandLine>> COMMANDS = new TreeMap<>(Map.ofEntries(
             entry("apply", () -> new CommandLine(new ApplyCommand())),
+            entry("cache", () -> new CommandLine(new CacheCommand())),
             entry("canary", () -> new CommandLine(new CanaryCommand())),
             entry("certs", () -> new CommandLine(new CertsCommand())),
             entry("check", () -> new CommandLine(new CheckCommand())),
@@ -114,9 +116,9 @@ public final class Main {
             return commandLine();
         }
         boolean isOfStore = name.equals("store") && arguments.length > 1;
-        // The key of a limit may begin with @, which picocli would read as the name of a file of arguments.
+        // The key of a limit or a tag may begin with @, which picocli would read as the name of a file of arguments.
         return with(Map.of(name, isOfStore ? () -> StoreCommand.commandLine(arguments[1]) : named))
-                .setExpandAtFiles(!name.equals("limit"));
+                .setExpandAtFiles(!name.equals("limit") && !name.equals("cache"));
     }
 
     /** With every command: manual pages and completion are made from it, too. */

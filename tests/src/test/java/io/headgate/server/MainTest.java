@@ -60,7 +60,7 @@ final class MainTest {
         assertThat(Run.of("help", "store", "put")).isEqualTo(Run.of("store", "put", "--help"));
         assertThat(Run.of("help", "aply").exitCode()).isEqualTo(2);
         assertThat(Run.of("help", "aply").err())
-                .startsWith("aply: not a command of headgate (expected: apply, canary, certs,")
+                .startsWith("aply: not a command of headgate (expected: apply, cache, canary,")
                 .doesNotContain("demo-node");
     }
 

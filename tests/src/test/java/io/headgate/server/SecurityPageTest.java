@@ -112,6 +112,8 @@ class SecurityPageTest {
                     "A shared configuration can name no file of",
                     "ExposureGuardTest noKeyOfASharedConfigurationReachesTheResponseCache"),
             entry("Cached responses on disk", "DiskTierTest onlyTheOwnerCanAccessTheFiles"),
+            entry("Purging the cache", "StandalonePurgeTest onlyAnOperatorMayPurgeAndTheLogShowsWhoPurgedWhat"),
+            entry("The purge journal", "PurgeJournalTest theFileIsPrivateHasNoUrlsAndRestoresTheLog"),
             entry("A static root or", "ExposureGuardTest aConfiguredKeyOrTokenIsNeverServed"),
             entry("The handover socket", "ExposureGuardTest theHandoverSocketIsNeitherAnEndpointNorAListener"),
             entry("A shared configuration's health", "AllowedDirectoriesTest checkCommandsRunFromTheseDirectoriesOnly"),

@@ -6,6 +6,7 @@ import io.headgate.autoscale.node.AutoscalingComponent;
 import io.headgate.cache.node.CacheComponent;
 import io.headgate.cache.node.PurgeComponent;
 import io.headgate.certificates.node.CertificateComponent;
+import io.headgate.component.CandidateObserver;
 import io.headgate.component.NodeComponent;
 import io.headgate.component.NodeComponents;
 import io.headgate.component.NodeComponents.ProxySwap;
@@ -84,6 +85,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
     // The components that are also used directly.
 
     private final DnsNode dns;
+    private final PurgeComponent purges;
     private final SteeringComponent steering;
     private final KernelListeners kernel;
     private final NodeTables tables;
@@ -134,7 +136,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             var limits = components.add(new RateLimitComponent(context, quotas.admin()));
             var delivery = components.add(new DeliveryComponent(context));
             components.add(new StatsComponent(proxy));
-            var purges = components.add(new PurgeComponent(context));
+            purges = components.add(new PurgeComponent(context));
             var cache = components.add(new CacheComponent(context, purges));
             components.add(new CanaryComponent(context, dns::followPromotions));
             steering = components.add(new SteeringComponent(
@@ -191,6 +193,10 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
     @Nullable
     RecentQueries recentQueries() {
         return dns.recentQueries();
+    }
+
+    CandidateObserver candidateObserver() {
+        return purges;
     }
 
     NodeContext context() {

@@ -68,6 +68,7 @@ final class StandaloneGate implements ConfigReloader.Gate {
                 reloader,
                 node::counters,
                 review,
+                node.candidateObserver(),
                 context.events(),
                 InstantSource.system(),
                 System::nanoTime));

@@ -1,6 +1,7 @@
 package io.headgate.fleet;
 
 import io.headgate.fleet.config.Candidate;
+import io.headgate.fleet.config.ConfigRevision;
 import io.headgate.fleet.membership.LocalConfigCopy;
 import java.util.List;
 import java.util.Objects;
@@ -19,6 +20,7 @@ public final class CandidateSlot {
 
     // Written by the thread that loads configurations.
     private volatile @Nullable Offer loading;
+    private volatile @Nullable LocalConfigCopy loadingStable;
     private volatile @Nullable Offer active;
     private volatile @Nullable Rejection rejection;
 
@@ -43,6 +45,19 @@ public final class CandidateSlot {
     /** Returns the candidate in the configuration that was read last, which components may be preparing; or null. */
     public @Nullable Offer loading() {
         return loading;
+    }
+
+    /** Returns the revision that was read last, without its candidate. */
+    public ConfigRevision revision() {
+        LocalConfigCopy stable = loadingStable;
+        return stable == null ? ConfigRevision.NONE : stable.revision();
+    }
+
+    /** Returns whether the revision that was read last includes the changes of the {@link #active} candidate. */
+    public boolean isActiveCommitted() {
+        Offer served = active;
+        LocalConfigCopy stable = loadingStable;
+        return served != null && stable != null && served.candidate.isPartOf(stable.objects());
     }
 
     /** Returns the candidate that the node serves, or null. */
@@ -82,6 +97,7 @@ public final class CandidateSlot {
     /** Returns the copy to load for a revision, and remembers the candidate in it. */
     public LocalConfigCopy load(LocalConfigCopy stable, @Nullable Offer offer) {
         loading = offer;
+        loadingStable = stable;
         return offer == null ? stable : stable.with(offer.id, offer.candidate);
     }
 

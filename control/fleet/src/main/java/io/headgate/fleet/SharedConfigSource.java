@@ -302,6 +302,14 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
         }
     }
 
+    /** Reports whether this node has a response cache. */
+    public void reportCache(boolean hasCache) {
+        NodeReport before = follower.report();
+        if (!Objects.equals(before.hasCache(), hasCache)) {
+            follower.report(before.toBuilder().hasCache(hasCache).build());
+        }
+    }
+
     /** Returns the state of each sealing key as far as the active revision's carried secrets are concerned. */
     public List<SealingKeyStatus> carriedSecretKeys() {
         Map<String, Long> secretsByKey = reader.secretsByKey();

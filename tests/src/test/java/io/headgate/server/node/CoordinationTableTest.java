@@ -7,6 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.headgate.autoscale.control.CapacityRequest;
 import io.headgate.autoscale.control.FailoverCapacity;
 import io.headgate.base.task.TaskSupervisor;
+import io.headgate.cache.fleet.PurgeFollower;
+import io.headgate.cache.purge.JournalStorage;
+import io.headgate.cache.purge.Purge;
+import io.headgate.cache.purge.PurgeJournal;
 import io.headgate.cli.coordination.CoordinationCommand;
 import io.headgate.cli.coordination.CoordinationTable;
 import io.headgate.configuration.ConfigReader;
@@ -85,6 +89,7 @@ import io.headgate.store.Store;
 import io.headgate.store.Unavailable;
 import io.headgate.telemetry.EventLog;
 import io.headgate.testkit.FreePorts;
+import io.headgate.testkit.StubBackend;
 import io.headgate.writer.WriterRecord;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -162,6 +167,8 @@ class CoordinationTableTest {
                 case DIVIDE -> divides(store);
                 case COUNT -> counts(store);
                 case BAN -> bans(store);
+                case SERVE_CACHED -> servesCached();
+                case PURGE -> purges(store);
                 // A claim starts with its lease. OidcRefreshTest covers the refresh without one.
                 case CLAIM_REFRESH -> store.lease(Duration.ofMinutes(2)).isHeld();
                 case SCALE -> scales(store);
@@ -331,6 +338,33 @@ class CoordinationTableTest {
             limits.adopt(valid.configuration());
             control.adopt(valid.configuration());
             return control.ban("api", List.of("192.0.2.1"), Duration.ofHours(1)).banId() != null;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /** FleetPurgeSystemTest has the same with a partitioned node. */
+    private static boolean servesCached() throws Exception {
+        try (var node = new RunningNode();
+                var backend = StubBackend.start(_ -> StubBackend.Reply.of(200, "here"))) {
+            node.apply("""
+                listeners: { web: { bind: "127.0.0.1:80" } }
+                hosts: { "*": { routes: [{ pool: app, cache: { ttl: 1h } }] } }
+                pools: { app: { endpoints: ["127.0.0.1:%d"] } }
+                """.formatted(backend.port()), null);
+            node.request("web", "/");
+            return node.request("web", "/")
+                    .headers()
+                    .firstValue("Cache-Status")
+                    .orElse("")
+                    .contains("hit");
+        }
+    }
+
+    private boolean purges(MemberStore store) throws InterruptedException {
+        var journal = new PurgeJournal(JournalStorage.at(folder.resolve("purges")), false, 0, _ -> {});
+        try (var follower = new PurgeFollower("alone", _ -> store, new TaskSupervisor(), journal, () -> 1)) {
+            return follower.submit(List.of(new Purge.All())).number() > 0;
         } catch (IOException _) {
             return false;
         }

@@ -44,7 +44,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system-fleet")
 class FollowerFaultsTest {
     private static final List<String> FOLLOWERS = List.of(
-            "configuration", "certificate-store", "limit-control", "limit-shares", "map-follower", "quota-usage");
+            "configuration",
+            "cache-purges",
+            "certificate-store",
+            "limit-control",
+            "limit-shares",
+            "map-follower",
+            "quota-usage");
 
     @TempDir
     Path directory;
@@ -115,6 +121,8 @@ class FollowerFaultsTest {
                 hosts:
                   "*": { listeners: [web], limits: [rate, plan], routes: [{ respond: { body: %3$s } }] }
                   %3$s.test: { tls: local, routes: [{ respond: { body: secure } }] }
+                  cached.example: { listeners: [web], routes: [{ pool: app, cache: true }] }
+                pools: { app: { endpoints: ["127.0.0.1:%1$d"] } }
                 """.formatted(webPort, tlsPort, name, dnsPort));
         RunningStore.Run run = RunningStore.headgate(
                 "apply", file.toString(), "--wait", "0", "--timeout", "30s", "--endpoints", place.endpoint());
@@ -245,6 +253,7 @@ class FollowerFaultsTest {
 
             Map<Bytes, Optional<KeyValue>> originals = new LinkedHashMap<>();
             for (String name : List.of(
+                    "cache/head",
                     "certificates/data/entry/broken",
                     "limit/control/bans",
                     "map/state/head/world",

@@ -2,6 +2,7 @@ package io.headgate.cli.config;
 
 import io.headgate.cli.ConfigCommit;
 import io.headgate.fleet.config.ConfigRepository;
+import io.headgate.fleet.config.ConfigRevision;
 import io.headgate.rollout.submit.ChangeSubmitter;
 import io.headgate.rollout.submit.Submission;
 import java.nio.file.Path;
@@ -36,7 +37,7 @@ public final class RollbackCommand implements Callable<Integer> {
                     revision,
                     /* base= */ null,
                     commit.force(),
-                    commit.signature("rollback to revision " + revision));
+                    commit.signature(ConfigRevision.rollbackMessage(revision)));
             return commit.report(store, done.outcome(), done.notes());
         });
     }

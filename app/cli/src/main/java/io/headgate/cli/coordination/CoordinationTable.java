@@ -94,6 +94,15 @@ public enum CoordinationTable {
             Needs.COMMITMENT,
             "one transaction",
             "only on the side with a quorum; existing bans stay active"),
+    SERVE_CACHED(
+            "serve or store a cached response",
+            "each node's own cache and its record of purges",
+            "continues; the node may miss purges, and is named pending"),
+    PURGE(
+            "purge cached responses on all nodes",
+            Needs.COMMITMENT,
+            "one transaction, which each node acknowledges",
+            "only on the side with a quorum; a node purges its own cache"),
     CLAIM_REFRESH(
             "refresh an OIDC session on only one node",
             Needs.COMMITMENT,
@@ -195,7 +204,7 @@ public enum CoordinationTable {
     /** What it promises, as far as coordination goes; whether it needs any follows from this. */
     Specification<?, ?> model() {
         return switch (this) {
-            case ROUTE, START, TAIL, SERVE_MAP, SERVE_CERTIFICATE, RENEW_MACHINE ->
+            case ROUTE, START, TAIL, SERVE_CACHED, SERVE_MAP, SERVE_CERTIFICATE, RENEW_MACHINE ->
                 ConsistencyModel.CAUSAL.of(StandardObjects.register(2));
             case HEALTH ->
                 new StateGuarantee<>(
@@ -217,7 +226,7 @@ public enum CoordinationTable {
                     ENROL,
                     REQUEST_CAPACITY,
                     DRILL -> ConsistencyModel.LINEARIZABLE.of(StandardObjects.lease());
-            case CONFIGURE, ROLL_OUT, STEP_CANARY, PUBLISH_MAP, PUBLISH ->
+            case CONFIGURE, ROLL_OUT, STEP_CANARY, PUBLISH_MAP, PURGE, PUBLISH ->
                 ConsistencyModel.SEQUENTIAL.of(StandardObjects.log(3));
             case ADMIT -> StandardSpecifications.shares(2);
         };

@@ -515,7 +515,7 @@ public final class ConfigApi implements NodeComponent {
             Outcome preview = editor(store).previewRollback(revision, base, force);
             return Applied.previewed(preview, ChangeSubmitter.notesOnDirect(preview));
         }
-        Attribution attribution = attribution(request, "rollback to revision " + revision);
+        Attribution attribution = attribution(request, ConfigRevision.rollbackMessage(revision));
         Submission done = ChangeSubmitter.rollback(store, editor(store), revision, base, force, attribution);
         return afterCommit(store, done.outcome(), done.notes());
     }

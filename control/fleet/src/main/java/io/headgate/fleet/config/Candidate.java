@@ -72,6 +72,12 @@ public record Candidate(SortedMap<String, String> written, SortedMap<String, Str
                 .toList();
     }
 
+    /** Returns whether a revision with these texts has all of its changes. */
+    public boolean isPartOf(Map<String, String> stable) {
+        return bases.keySet().stream()
+                .allMatch(id -> fingerprint(id, stable.get(id)).equals(fingerprint(id, written.get(id))));
+    }
+
     /** Returns its difference to a revision with which it has no {@link #conflicts}. */
     public Difference on(Map<String, String> stable) {
         SortedMap<ConfigObjectId, String> texts = new TreeMap<>();

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One revision of the shared configuration: its number, author, message and list of objects. Immutable.
@@ -24,6 +25,8 @@ public record ConfigRevision(
     /** The empty revision that precedes the first commit. */
     public static final ConfigRevision NONE = new ConfigRevision(0, "", "", "", "", new TreeMap<>());
 
+    private static final String ROLLBACK = "rollback to revision ";
+
     /**
      * A reference to a stored object.
      *
@@ -39,6 +42,16 @@ public record ConfigRevision(
     /** Returns the value of the store's head key while this is the latest revision. */
     public String head() {
         return number + " " + id;
+    }
+
+    /** Returns the default message of a rollback to revision {@code number}. */
+    public static String rollbackMessage(long number) {
+        return ROLLBACK + number;
+    }
+
+    /** Returns the revision that this one rolls back to, if it has the {@link #rollbackMessage}; otherwise null. */
+    public @Nullable Long restoredRevision() {
+        return message.matches(ROLLBACK + "[0-9]{1,18}") ? Long.valueOf(message.substring(ROLLBACK.length())) : null;
     }
 
     /** Returns the ids of all objects. */

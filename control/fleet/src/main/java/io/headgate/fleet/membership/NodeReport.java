@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  * @param sealingPublicKeys the public keys for carried secrets, oldest first; null like {@code sealingKeys}
  * @param version its release; null if it does not report that
  * @param certificate the one that needs attention first; null if it has none, or reports no {@code version}
+ * @param hasCache whether it has a response cache, so that purges wait for it; null if it has never had one
  */
 public record NodeReport(
         String node,
@@ -67,7 +68,8 @@ public record NodeReport(
         @Nullable NodeTraffic traffic,
         @Nullable List<SealingRecipient> sealingPublicKeys,
         @Nullable String version,
-        @Nullable CertificateFile certificate)
+        @Nullable CertificateFile certificate,
+        @Nullable Boolean hasCache)
         implements FleetSecrets.Holder {
     /** The newest format of SQL tables that this release reads. */
     public static final int SQL_FORMAT = 3;
@@ -132,7 +134,8 @@ public record NodeReport(
                 .traffic(traffic)
                 .sealingPublicKeys(sealingPublicKeys)
                 .version(version)
-                .certificate(certificate);
+                .certificate(certificate)
+                .hasCache(hasCache);
     }
 
     /** Returns the report of a node that serves nothing yet. */
@@ -295,6 +298,7 @@ public record NodeReport(
         private @Nullable List<SealingRecipient> sealingPublicKeys;
         private @Nullable String version;
         private @Nullable CertificateFile certificate;
+        private @Nullable Boolean hasCache;
 
         private Builder(String node, String identity) {
             this.node = node;
@@ -396,6 +400,11 @@ public record NodeReport(
             return this;
         }
 
+        public Builder hasCache(@Nullable Boolean hasCache) {
+            this.hasCache = hasCache;
+            return this;
+        }
+
         public NodeReport build() {
             return new NodeReport(
                     node,
@@ -418,7 +427,8 @@ public record NodeReport(
                     traffic,
                     sealingPublicKeys,
                     version,
-                    certificate);
+                    certificate,
+                    hasCache);
         }
     }
 }

@@ -24,6 +24,7 @@ public final class DiskTier implements AutoCloseable {
     private final WriteQueue queue;
     private final TierWriter writer;
     private final EntryLoader loader;
+    private final PurgeLog purges;
 
     /**
      * Opens a tier in the background. While its directory is unusable, every load is a miss.
@@ -51,6 +52,7 @@ public final class DiskTier implements AutoCloseable {
             DiskEnvironment environment) {
         var files = new TierDirectory(directory);
         this.memory = memory;
+        this.purges = purges;
         health = new TierHealth(directory, problems, environment.nanoClock());
         queue = new WriteQueue(health);
         writer = new TierWriter(files, maxBytes, !isWritable, purges, queue, health, environment);
@@ -75,7 +77,7 @@ public final class DiskTier implements AutoCloseable {
      */
     public void load(CacheKey key, Consumer<@Nullable DiskEntry> done) {
         long keyId = EntryName.keyId(key);
-        if (mayContain(keyId)) {
+        if (mayContain(keyId) && !purges.isCatchingUp()) {
             loader.load(key, keyId, done);
         } else {
             done.accept(null);

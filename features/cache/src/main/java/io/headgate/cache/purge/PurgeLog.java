@@ -59,6 +59,8 @@ public final class PurgeLog {
 
     private volatile long sequence;
 
+    private volatile boolean isCatchingUp;
+
     /** Creates an empty log with a new epoch. */
     public PurgeLog() {
         this(ThreadLocalRandom.current().nextLong(), MAX_MARKS);
@@ -79,11 +81,19 @@ public final class PurgeLog {
         return sequence;
     }
 
+    /** Returns whether the node is still asking for the purges that it has missed. It then reads nothing from disk. */
+    public boolean isCatchingUp() {
+        return isCatchingUp;
+    }
+
+    public void setCatchingUp(boolean isCatchingUp) {
+        this.isCatchingUp = isCatchingUp;
+    }
+
     /**
      * Returns whether an entry has been purged since its fetch was sent.
      *
      * @param url the {@link CacheUrl} of its key, so without the parameters that its route ignores
-     * @param tags with one character for each byte, as in ISO 8859-1
      * @param fetchedAtSequence the {@link #sequence} from before the fetch
      */
     public boolean isPurged(String url, List<String> tags, long fetchedAtSequence) {
@@ -156,13 +166,7 @@ public final class PurgeLog {
                     marks.add(new Mark(finish(absorb(epoch, prefix, 0, prefix.length()), PREFIX), next));
                     prefixLengths.add(prefix.length());
                 }
-                case Purge.Tag(String tag) -> {
-                    // A header may have the tag in either encoding.
-                    marks.add(new Mark(tagHash(tag), next));
-                    if (!CacheUrl.utf8Bytes(tag).equals(tag)) {
-                        marks.add(new Mark(tagHash(CacheUrl.utf8Bytes(tag)), next));
-                    }
-                }
+                case Purge.Tag(String tag) -> marks.add(new Mark(tagHash(tag), next));
                 case Purge.All() -> floor = next;
                 case Purge.Since(long from) -> spans.add(new Span(from, next));
             }

@@ -20,4 +20,9 @@ record PurgeRecord(
         prefixLengths = List.copyOf(prefixLengths);
         spans = List.copyOf(spans);
     }
+
+    /** Returns a record that only sets the sequence. */
+    static PurgeRecord empty(long sequence) {
+        return new PurgeRecord(sequence, 0, List.of(), List.of(), List.of());
+    }
 }

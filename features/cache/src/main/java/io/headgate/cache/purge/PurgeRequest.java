@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /**
  * The purges of one request, as its user has written them. It is the JSON body of the admin route.
@@ -20,7 +20,7 @@ public record PurgeRequest(List<String> urls, List<String> prefixes, List<String
     /** Bounds the work of one request on every node. */
     public static final int MAX_ITEMS = 1_000;
 
-    /** The characters in all items together. It keeps a stored request below etcd's limit for a value. */
+    /** The {@link #length} of all items together. It keeps a stored request below etcd's limit for a value. */
     public static final int MAX_TOTAL_LENGTH = 128 * 1024;
 
     /** The characters in one item. */
@@ -30,7 +30,8 @@ public record PurgeRequest(List<String> urls, List<String> prefixes, List<String
     public static final String BODY = "JSON with any of urls, prefixes and tags, which are lists of strings, and all";
 
     private static final int MAX_BODY_BYTES = 8 * MAX_TOTAL_LENGTH;
-    private static final int MAX_QUOTED_LENGTH = 100;
+    private static final int MAX_QUOTED_LENGTH = 200;
+    private static final int MAX_DESCRIBED = 20;
     private static final List<String> KEYS = List.of("urls", "prefixes", "tags", "all");
 
     /** The groups are the host, and the rest after the port. */
@@ -104,17 +105,45 @@ public record PurgeRequest(List<String> urls, List<String> prefixes, List<String
         urls.forEach(url -> purges.add(new Purge.Url(url("URL", url))));
         prefixes.forEach(prefix -> purges.add(prefix(prefix)));
         tags.forEach(tag -> purges.add(tag(tag)));
-        int length = Stream.of(urls, prefixes, tags)
-                .flatMap(List::stream)
-                .mapToInt(String::length)
-                .sum();
+        int length = length(purges);
         if (length > MAX_TOTAL_LENGTH) {
             throw invalid(length + " characters", "at most " + MAX_TOTAL_LENGTH + " in one request");
         }
         if (all) {
-            purges.add(new Purge.All());
+            purges.addFirst(new Purge.All());
         }
         return purges;
+    }
+
+    /** Returns the characters in the URLs, prefixes and tags of purges, with their escapes. */
+    public static int length(List<Purge> purges) {
+        return purges.stream()
+                .mapToInt(purge -> switch (purge) {
+                    case Purge.Url(String url) -> url.length();
+                    case Purge.Prefix(String prefix) -> prefix.length();
+                    case Purge.Tag(String tag) -> tag.length();
+                    case Purge.All _, Purge.Since _ -> 0;
+                })
+                .sum();
+    }
+
+    /** Lists the first purges for the log, without the values of query parameters, which may be credentials. */
+    public static String describe(List<Purge> purges) {
+        String first = purges.stream()
+                .limit(MAX_DESCRIBED)
+                .map(purge -> switch (purge) {
+                    case Purge.Url(String url) -> shortened(withoutValues(url));
+                    case Purge.Prefix(String prefix) -> "prefix " + shortened(withoutValues(prefix));
+                    case Purge.Tag(String tag) -> "tag " + quoted(tag);
+                    case Purge.All _, Purge.Since _ -> "all";
+                })
+                .collect(Collectors.joining(", "));
+        return purges.size() > MAX_DESCRIBED ? first + " and " + (purges.size() - MAX_DESCRIBED) + " more" : first;
+    }
+
+    private static String withoutValues(String url) {
+        int query = url.indexOf('?');
+        return query < 0 ? url : url.substring(0, query) + url.substring(query).replaceAll("=[^&]*", "=...");
     }
 
     /**
@@ -165,7 +194,11 @@ public record PurgeRequest(List<String> urls, List<String> prefixes, List<String
     }
 
     private static String quoted(String text) {
-        return Json.quoted(text.length() > MAX_QUOTED_LENGTH ? text.substring(0, MAX_QUOTED_LENGTH) + "..." : text);
+        return Json.quoted(shortened(text));
+    }
+
+    private static String shortened(String text) {
+        return text.length() > MAX_QUOTED_LENGTH ? text.substring(0, MAX_QUOTED_LENGTH) + "..." : text;
     }
 
     private static IllegalArgumentException invalid(String what, String expected) {

@@ -11,12 +11,17 @@ import java.util.List;
  * @param warnings sentences about items that are probably mistakes
  */
 public record PurgeResult(String id, List<String> purged, List<Pending> pending, List<String> warnings) {
-    /** @param state {@code running}, or the node registry's state, such as {@code lost since 2026-12-20T03:00:00Z} */
+    /** A node and its state, such as {@code running} or {@code lost since 2026-12-20T03:00:00Z}. */
     public record Pending(String node, String state) {}
 
     public PurgeResult {
         purged = List.copyOf(purged);
         pending = List.copyOf(pending);
         warnings = List.copyOf(warnings);
+    }
+
+    /** Returns the same progress with other warnings. */
+    public PurgeResult with(List<String> others) {
+        return new PurgeResult(id, purged, pending, others);
     }
 }

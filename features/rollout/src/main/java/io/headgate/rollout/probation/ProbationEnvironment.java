@@ -1,5 +1,6 @@
 package io.headgate.rollout.probation;
 
+import io.headgate.component.CandidateObserver;
 import io.headgate.configuration.ConfigReloader;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.rollout.analysis.NodeCounters;
@@ -28,6 +29,7 @@ public record ProbationEnvironment(
         ConfigReloader reloader,
         Supplier<NodeCounters> counters,
         Review review,
+        CandidateObserver observer,
         EventLog events,
         InstantSource clock,
         LongSupplier nanos) {

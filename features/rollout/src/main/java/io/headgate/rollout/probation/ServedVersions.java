@@ -25,6 +25,9 @@ final class ServedVersions {
     /** The version that is served in place of the accepted one; null for none. */
     private @Nullable ConfigFileVersion candidate;
 
+    /** The id of the rollout of the last candidate. */
+    private String candidateRollout = "";
+
     /** The last valid configuration in the file, whose drains and tokens apply whichever version is served. */
     private @Nullable Configuration latest;
 
@@ -83,6 +86,7 @@ final class ServedVersions {
      * @param keepsBaseline whether it treats requests as the accepted version does
      */
     boolean adopt(ConfigFileVersion version, boolean keepsBaseline) {
+        node.observer().loading(/* rollout= */ null);
         if (!node.reloader().activate(version.read())) {
             return false;
         }
@@ -110,10 +114,12 @@ final class ServedVersions {
         ProbationAnalysis running = Objects.requireNonNull(analysis);
         // An outage that has begun since the last interval is not the candidate's fault.
         running.sample(node.counters().get(), node.nanos().getAsLong());
+        node.observer().loading(rollout.id());
         if (!node.reloader().activate(version.read())) {
             return false;
         }
         candidate = version;
+        candidateRollout = rollout.id();
         running.serveCandidate(
                 version.configuration(),
                 rollout,
@@ -124,6 +130,7 @@ final class ServedVersions {
 
     /** Activates the candidate's text with its current referenced files, and returns whether it is active. */
     boolean refreshCandidate(ConfigFileVersion version) {
+        node.observer().loading(candidateRollout);
         if (!node.reloader().activate(version.read())) {
             return false;
         }
@@ -136,6 +143,7 @@ final class ServedVersions {
     ConfigFileVersion acceptCandidate() {
         ConfigFileVersion version = Objects.requireNonNull(candidate);
         Objects.requireNonNull(analysis).acceptCandidate();
+        node.observer().accepted();
         serveAccepted(version);
         return version;
     }
@@ -163,6 +171,7 @@ final class ServedVersions {
     }
 
     private void activate(ConfigFileVersion version) throws IOException {
+        node.observer().loading(/* rollout= */ null);
         Optional<String> problem = node.reloader()
                 .tryActivate(latest == null ? version.configuration() : version.withUrgentPartsOf(latest));
         if (problem.isPresent()) {

@@ -1,6 +1,7 @@
 package io.headgate.rollout.probation;
 
 import io.headgate.base.Attempt;
+import io.headgate.component.CandidateObserver;
 import io.headgate.configuration.ConfigReloader;
 import io.headgate.configuration.ConfigSource;
 import io.headgate.configuration.compile.PersistenceSecretSource;
@@ -25,6 +26,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A standalone node with a real reloader and files, but simulated time and traffic. Each route responds with the status
@@ -61,6 +63,13 @@ final class ModelNode implements ConfigReloader.Owner {
                 reloader,
                 this::counters,
                 (_, _) -> objections,
+                new CandidateObserver() {
+                    @Override
+                    public void loading(@Nullable String rollout) {}
+
+                    @Override
+                    public void accepted() {}
+                },
                 events,
                 InstantSource.system(),
                 () -> nanos));

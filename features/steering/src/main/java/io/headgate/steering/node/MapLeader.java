@@ -3,6 +3,7 @@ package io.headgate.steering.node;
 import io.headgate.base.Backoff;
 import io.headgate.base.task.SupervisedTask;
 import io.headgate.dns.steering.SiteStates;
+import io.headgate.fleet.config.HistoryCompactor;
 import io.headgate.fleet.leader.LeaderLease;
 import io.headgate.fleet.store.StoreAddress;
 import io.headgate.steering.load.ConfiguredMap;
@@ -52,7 +53,7 @@ final class MapLeader implements SupervisedTask.Step {
     private final ServedMaps served;
     private final MapReporter reporter;
     private final Supplier<@Nullable SiteStates> states;
-    private final MapHistoryCompactor compactor = new MapHistoryCompactor();
+    private final HistoryCompactor compactor = new HistoryCompactor();
     private final EventLog events;
 
     private final Map<String, MapPublisher> publishers = new HashMap<>();

@@ -12,6 +12,7 @@ import io.headgate.dns.measured.NodeLoadReport;
 import io.headgate.dns.steering.LiveMap;
 import io.headgate.dns.steering.SiteStates;
 import io.headgate.dns.wire.IpAddress;
+import io.headgate.fleet.config.HistoryCompactor;
 import io.headgate.fleet.leader.LeaderLease;
 import io.headgate.steering.load.ConfiguredMap;
 import io.headgate.steering.load.FleetReports;
@@ -269,13 +270,13 @@ class MapOperationTest {
         Bytes key = Bytes.of("/headgate/map/state/summary/world");
         long old = store.put(key, Bytes.of("old"));
         store.put(key, Bytes.of("new"));
-        var compactor = new MapHistoryCompactor();
-        compactor.written(MapHistoryCompactor.COMPACTION_BYTES);
+        var compactor = new HistoryCompactor();
+        compactor.written(HistoryCompactor.COMPACTION_BYTES);
         compactor.maintain(store, 0);
         compactor.maintain(store, SECOND);
         assertThat(store.getAt(old, key)).isPresent();
 
-        compactor.maintain(store, MapHistoryCompactor.RETENTION.toNanos());
+        compactor.maintain(store, HistoryCompactor.RETENTION.toNanos());
 
         assertThatExceptionOfType(RefusedException.class).isThrownBy(() -> store.getAt(old, key));
     }

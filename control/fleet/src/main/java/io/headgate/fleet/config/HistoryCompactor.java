@@ -1,6 +1,5 @@
-package io.headgate.steering.node;
+package io.headgate.fleet.config;
 
-import io.headgate.fleet.config.StoreCompactor;
 import io.headgate.store.IsolationLevel;
 import io.headgate.store.RefusedException;
 import io.headgate.store.Store;
@@ -8,15 +7,15 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compacts the store's history behind the leader's writes, which would otherwise fill a store whose configuration never
- * changes. Confined to the leader's thread.
+ * Compacts the store's history behind one writer's writes, which would otherwise fill a store whose configuration never
+ * changes. Confined to that writer's thread.
  */
-final class MapHistoryCompactor {
-    /** About half a day of summaries. */
-    static final long COMPACTION_BYTES = 4 << 20;
+public final class HistoryCompactor {
+    /** About half a day of a measured map's summaries, or some thousand cache purges. */
+    public static final long COMPACTION_BYTES = 4 << 20;
 
     /** Watchers and transactions that have just begun still need the recent history. */
-    static final Duration RETENTION = Duration.ofMinutes(5);
+    public static final Duration RETENTION = Duration.ofMinutes(5);
 
     private long writtenBytes;
 
@@ -25,11 +24,11 @@ final class MapHistoryCompactor {
 
     private record Mark(long revision, long nanos) {}
 
-    void written(long bytes) {
+    public void written(long bytes) {
         writtenBytes += bytes;
     }
 
-    void maintain(Store store, long nowNanos) {
+    public void maintain(Store store, long nowNanos) {
         Mark due = mark;
         if (due == null) {
             if (writtenBytes >= COMPACTION_BYTES) {
