@@ -91,7 +91,7 @@ final class CachePage {
                 .forEach(group -> counters.put(List.of(group.text("host"), group.text("route")), group));
         var table = new DataTable<>("Routes", fleet.cachedRoutes())
                 .paged(request.self(), "routes")
-                .hint("The counts are those since the nodes started.")
+                .hint("The hit ratio is the current one. The counts are those since the nodes started.")
                 .column(
                         "Route",
                         route -> Cell.of(route.config().name())

@@ -79,7 +79,7 @@ public record CacheRow(Memory memory, Disk disk) {
                             row -> row.memory.problem),
                     count(
                             "diskEntries",
-                            "Entries in the cache's disk tier.",
+                            "Files in the cache's disk tier: responses, and the Vary lists of their URLs.",
                             row -> row.disk.entries,
                             gauge("headgate_cache_disk_entries"),
                             shown("DISK ENTRIES")),
