@@ -197,6 +197,9 @@ public final class PurgeComponent implements NodeComponent, CandidateObserver {
         public void commit() {
             rollbacks.commit(version);
             committed(version.revision(), version.candidate());
+            if (context.shared() != null) {
+                context.shared().reportCache(hasCache);
+            }
             Active before = active;
             if (hasCache) {
                 PurgeFollower follower = before == null ? follow(journal) : before.follower();
@@ -205,9 +208,6 @@ public final class PurgeComponent implements NodeComponent, CandidateObserver {
                 stopFollowing();
                 // Purges no longer wait for this node, so no entry may outlast the time without a cache.
                 journal.purge(List.of(new Purge.All()));
-            }
-            if (context.shared() != null) {
-                context.shared().reportCache(hasCache);
             }
         }
 
