@@ -195,6 +195,7 @@ final class RecordBuildersTest {
                 .featureLevel(103)
                 .sealingPublicKeys(List.of(new SealingRecipient("key", "public")))
                 .version("1.2.3")
+                .hasCache(true)
                 .certificate(new NodeReport.CertificateFile("a.pem", Instant.EPOCH, Instant.EPOCH.plusSeconds(1)))
                 .traffic(new NodeTraffic(ServingState.SERVING, List.of(), List.of(), List.of(), 5, new TreeMap<>()))
                 .build();
