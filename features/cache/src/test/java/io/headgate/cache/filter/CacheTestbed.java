@@ -25,11 +25,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A proxy with a cache, whose clock moves only when a test advances it, and a client. */
-final class CacheTestbed implements AutoCloseable {
-    final PurgeLog purges = new PurgeLog();
-    final ResponseCache cache;
-    final Proxy proxy;
-    final int port = FreePorts.next();
+public final class CacheTestbed implements AutoCloseable {
+    public final PurgeLog purges = new PurgeLog();
+    public final ResponseCache cache;
+    public final Proxy proxy;
+    public final int port = FreePorts.next();
 
     /** In the past, so that the {@code Date} of a real backend never makes a response look old. */
     private final AtomicLong nowMillis =
@@ -40,12 +40,16 @@ final class CacheTestbed implements AutoCloseable {
     private long revision;
 
     CacheTestbed(int workers, long memoryBytes) {
+        this(workers, memoryBytes, IoTransport.NIO);
+    }
+
+    public CacheTestbed(int workers, long memoryBytes, IoTransport transport) {
         cache = new ResponseCache(memoryBytes, memoryBytes / 8, purges, () -> Instant.ofEpochMilli(nowMillis.get()));
-        proxy = new Proxy(workers, IoTransport.NIO, _ -> {});
+        proxy = new Proxy(workers, transport, _ -> {});
     }
 
     /** Serves a configuration, which gets the listener {@code web} on {@link #port}. */
-    void serve(String yaml) throws IOException {
+    public void serve(String yaml) throws IOException {
         String text = "listeners:\n  web: { bind: '127.0.0.1:%d', protocol: http }\n".formatted(port) + yaml;
         ConfigResult result = ConfigReader.read("front.yaml", text);
         if (!(result instanceof ConfigResult.Valid valid)) {
@@ -68,7 +72,7 @@ final class CacheTestbed implements AutoCloseable {
         proxy.swap(compiler.compile(valid.configuration(), ++revision));
     }
 
-    void advance(Duration time) {
+    public void advance(Duration time) {
         nowMillis.addAndGet(time.toMillis());
     }
 
@@ -93,7 +97,7 @@ final class CacheTestbed implements AutoCloseable {
     }
 
     /** Returns a counter of a route of the host {@code localhost}. */
-    long count(String route, Enum<?> counter) {
+    public long count(String route, Enum<?> counter) {
         return proxy.stats().route("localhost", route).count(counter);
     }
 
