@@ -31,6 +31,10 @@ final class ArrivingBody {
     /** A body of unknown length may be endless, so it gets this much time once no client reads it. */
     private static final long UNREAD_SECONDS = 30;
 
+    // The bounds of the interval at which progress is checked, which is otherwise the route's lock timeout.
+    private static final long MIN_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MAX_CHECK_NANOS = TimeUnit.SECONDS.toNanos(UNREAD_SECONDS);
+
     private final FetchTarget target;
     private final ResponseCache cache;
     private final StoredResponse response;
@@ -45,6 +49,7 @@ final class ArrivingBody {
     private Runnable onEnded = () -> {};
     private boolean hasReader;
     private @Nullable Future<?> timeout;
+    private @Nullable Future<?> progressCheck;
 
     /** Null unless the body has outgrown the cache. */
     private @Nullable ArrayDeque<ByteBuf> overflow;
@@ -84,10 +89,30 @@ final class ArrivingBody {
     void start(FetchHandler.Fetch source, Runnable onEnded) {
         this.onEnded = onEnded;
         fetch = source;
+        scheduleProgressCheck(/* silentNanos= */ 0);
         if (response.length() < 0 && !hasReader) {
             readerLeft();
         } else if (fill != null && response.length() >= CachedBody.FILE_BYTES) {
             fill.publish(new Fill.Result.Response(response));
+        }
+    }
+
+    private void scheduleProgressCheck(long silentNanos) {
+        long nanos = Math.clamp(target.route.lockTimeoutNanos, MIN_CHECK_NANOS, MAX_CHECK_NANOS);
+        long length = body.length();
+        Runnable check = () -> checkProgress(body.length() == length ? silentNanos + nanos : 0);
+        progressCheck = target.worker.loop.schedule(check, nanos, TimeUnit.NANOSECONDS);
+    }
+
+    /** A pool has no read timeout by default, so one silent connection could otherwise block its key forever. */
+    private void checkProgress(long silentNanos) {
+        if (silentNanos > 0 && fill != null) {
+            fill.end(Fill.Result.None.INTERRUPTED);
+        }
+        if (silentNanos >= MAX_CHECK_NANOS && !body.isShared()) {
+            cancel();
+        } else {
+            scheduleProgressCheck(silentNanos);
         }
     }
 
@@ -172,6 +197,9 @@ final class ArrivingBody {
     private void end(BodyProgress.State state, Fill.Result result) {
         if (timeout != null) {
             timeout.cancel(/* mayInterruptIfRunning= */ false);
+        }
+        if (progressCheck != null) {
+            progressCheck.cancel(/* mayInterruptIfRunning= */ false);
         }
         if (fill != null) {
             fill.end(result);

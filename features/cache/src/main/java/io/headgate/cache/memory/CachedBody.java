@@ -50,6 +50,11 @@ public final class CachedBody {
         return id;
     }
 
+    /** Returns whether there is a reference beside the caller's. */
+    public boolean isShared() {
+        return references.get() > 1;
+    }
+
     public boolean isFreed() {
         return references.get() == 0;
     }
