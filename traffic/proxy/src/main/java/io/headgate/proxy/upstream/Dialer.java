@@ -67,8 +67,14 @@ final class Dialer {
         }
         AddressState address = order.get(tried++);
         addresses.opened(address);
-        ChannelFuture connected =
-                pools.connect(address.address(), AddressSelector.attemptTimeoutNanos(leftNanos, tried == order.size()));
+        long timeoutNanos = AddressSelector.attemptTimeoutNanos(leftNanos, tried == order.size());
+        // Netty dispatches a batch of events by descriptor number. A socket that is opened during the batch can reuse
+        // the number of one that has just been closed, and would get its event.
+        pools.loop().execute(() -> dial(address, timeoutNanos));
+    }
+
+    private void dial(AddressState address, long timeoutNanos) {
+        ChannelFuture connected = pools.connect(address.address(), timeoutNanos);
         connected.addListener(_ -> {
             if (connected.isSuccess()) {
                 addresses.accepted(address);
