@@ -1,6 +1,7 @@
 package io.headgate.ratelimit;
 
 import io.headgate.configuration.filter.auth.AuthRule;
+import io.headgate.configuration.filter.cache.CachePolicy;
 import io.headgate.configuration.filter.files.FilesConfig;
 import io.headgate.configuration.filter.spi.FilterPosition;
 import io.headgate.configuration.filter.spi.FilterProvider;
@@ -26,10 +27,11 @@ import org.jspecify.annotations.Nullable;
  * Creates the filters of one phase for the routes of one configuration.
  *
  * <p>On a route with {@code auth}, the rate limits of the host and the route that need no identity are early: they run
- * before authentication. All other limits are late. Quotas are in neither phase, since they have a filter of their own.
+ * before authentication. On a route with {@code cache}, those that protect endpoints run after the cache, so that it
+ * keeps serving while they are saturated. All others run in between. Quotas have a filter of their own.
  */
 final class LimitFilterFactory implements FilterProvider.Factory {
-    private final boolean isEarly;
+    private final FilterPosition position;
     private final Map<String, RunningRateLimit> byRate;
     private final Map<String, RunningConcurrencyLimit> live;
     private final Supplier<ThreadLocal<WorkerLimitContext>> desks;
@@ -42,7 +44,7 @@ final class LimitFilterFactory implements FilterProvider.Factory {
             Map<String, RunningRateLimit> byRate,
             Map<String, RunningConcurrencyLimit> live,
             Supplier<ThreadLocal<WorkerLimitContext>> desks) {
-        isEarly = position == FilterPosition.EARLY_LIMITS;
+        this.position = position;
         this.byRate = byRate;
         this.live = live;
         this.desks = desks;
@@ -59,10 +61,11 @@ final class LimitFilterFactory implements FilterProvider.Factory {
         if (byPool.isEmpty()) {
             return null;
         }
-        boolean mayRespond =
-                route.pools().isEmpty() || route.filter(FilesConfig.class).isPresent();
+        boolean mayRespond = route.pools().isEmpty()
+                || route.filter(FilesConfig.class).isPresent()
+                || (hasCache(route) && position == FilterPosition.LIMITS);
         List<String> own = route.limits().stream()
-                .filter(name -> byRate.containsKey(name) && runsBeforeAuth(route, name) == isEarly)
+                .filter(name -> byRate.containsKey(name) && positionOf(route, name) == position)
                 .toList();
         return new LimitFilter(
                 desks.get(),
@@ -70,7 +73,8 @@ final class LimitFilterFactory implements FilterProvider.Factory {
                 new RequestPrioritizer(route.priority()),
                 byPool,
                 new RouteCharges(route, own, needingIdentity),
-                /* suspends= */ isEarly || (mayRespond && !route.limits().isEmpty()));
+                /* suspends= */ position == FilterPosition.EARLY_LIMITS
+                        || (mayRespond && !route.limits().isEmpty()));
     }
 
     private Map<String, RouteLimiter> limiters(RouteConfig route) {
@@ -80,7 +84,7 @@ final class LimitFilterFactory implements FilterProvider.Factory {
             List<String> names = Stream.concat(route.limits().stream(), ofPool.stream())
                     .distinct()
                     .filter(name -> byRate.containsKey(name) || live.containsKey(name))
-                    .filter(name -> runsBeforeAuth(route, name) == isEarly)
+                    .filter(name -> positionOf(route, name) == position)
                     .toList();
             if (!names.isEmpty()) {
                 byPool.put(pool, limiter(route, names, ofPool));
@@ -89,11 +93,22 @@ final class LimitFilterFactory implements FilterProvider.Factory {
         return byPool;
     }
 
-    private boolean runsBeforeAuth(RouteConfig route, String limit) {
-        return byRate.containsKey(limit)
+    private FilterPosition positionOf(RouteConfig route, String limit) {
+        boolean isOwn = route.limits().contains(limit);
+        if (isOwn
+                && byRate.containsKey(limit)
                 && !needingIdentity.contains(limit)
-                && route.limits().contains(limit)
-                && route.filter(AuthRule.class).isPresent();
+                && route.filter(AuthRule.class).isPresent()) {
+            return FilterPosition.EARLY_LIMITS;
+        }
+        // A request waits in one queue only, so the concurrency limits without a key stay together.
+        RunningConcurrencyLimit concurrency = live.get(limit);
+        boolean protectsEndpoints = !isOwn || (concurrency != null && concurrency.slots() == null);
+        return protectsEndpoints && hasCache(route) ? FilterPosition.ENDPOINT_LIMITS : FilterPosition.LIMITS;
+    }
+
+    private static boolean hasCache(RouteConfig route) {
+        return route.filter(CachePolicy.class).isPresent();
     }
 
     /** A limit that both the route and the pool name is the route's. */

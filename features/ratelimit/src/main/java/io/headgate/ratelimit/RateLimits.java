@@ -114,20 +114,23 @@ public final class RateLimits implements FilterProvider, AutoCloseable {
         return its;
     }
 
-    /** Returns the providers of both phases: the limits that run before authentication, and all others. */
+    /** Returns the providers of all phases: before authentication, after it, and after the response cache. */
     public List<FilterProvider> providers() {
-        var early = new FilterProvider() {
+        return List.of(providerAt(FilterPosition.EARLY_LIMITS), this, providerAt(FilterPosition.ENDPOINT_LIMITS));
+    }
+
+    private FilterProvider providerAt(FilterPosition phase) {
+        return new FilterProvider() {
             @Override
             public FilterPosition position() {
-                return FilterPosition.EARLY_LIMITS;
+                return phase;
             }
 
             @Override
             public Factory prepare(Configuration configuration) {
-                return filters(configuration, position());
+                return filters(configuration, phase);
             }
         };
-        return List.of(early, this);
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -82,9 +83,12 @@ final class CachedRoutesTest {
         return output;
     }
 
+    private String url(String path) {
+        return scheme + "://localhost:" + node.proxy.localAddress("web").getPort() + path;
+    }
+
     private String get(String path, String... options) throws Exception {
-        String url = scheme + "://localhost:" + node.proxy.localAddress("web").getPort() + path;
-        return run(Stream.concat(Stream.of("curl", "-sk", "--noproxy", "*", url), Stream.of(options))
+        return run(Stream.concat(Stream.of("curl", "-sk", "--noproxy", "*", url(path)), Stream.of(options))
                 .toArray(String[]::new));
     }
 
@@ -159,6 +163,45 @@ final class CachedRoutesTest {
     }
 
     @Test
+    void theLimitsOfAPoolCountOnlyFetchesAndThoseOfARouteCountHitsToo() throws Exception {
+        apply("""
+                limits:
+                  backend: { rate: 1/h, burst: 1 }
+                  clients: { rate: 1/h, burst: 4 }
+                hosts: { localhost: { routes: [{ pool: app, limits: [clients], cache: true }] } }
+                pools: { app: { rate-limits: [backend], endpoints: [BLUE] } }
+                """);
+
+        assertThat(List.of(get("/"), get("/"), get("/"))).allMatch(body -> body.startsWith("blue1"));
+        assertThat(get("/other")).startsWith("503");
+        assertThat(get("/")).startsWith("429");
+    }
+
+    @Test
+    void hitsAreServedWhileASilentBackendHoldsEverySlotOfAConcurrencyLimit() throws Exception {
+        var isHolding = new CountDownLatch(1);
+        try (var backend = StubBackend.start(request -> {
+            if (request.path().equals("/hang")) {
+                isHolding.countDown();
+                new CountDownLatch(1).await();
+            }
+            return StubBackend.Reply.of(200, "page").header("cache-control", "max-age=600");
+        })) {
+            apply("""
+                    limits: { one: { concurrency: 1 } }
+                    hosts: { localhost: { routes: [{ pool: app, limits: [one], cache: true }] } }
+                    pools: { app: { endpoints: ["127.0.0.1:%d"] } }
+                    """.formatted(backend.port()));
+            get("/");
+            applications.add(start("curl", "-s", "--noproxy", "*", url("/hang")));
+            isHolding.await();
+
+            assertThat(get("/")).isEqualTo("page");
+            assertThat(get("/other")).startsWith("503");
+        }
+    }
+
+    @Test
     void onlyTheFetchingClientGetsTheStickyCookie() throws Exception {
         apply("""
                 hosts: { localhost: { routes: [{ pool: app, cache: true }] } }
@@ -203,9 +246,9 @@ final class CachedRoutesTest {
         assertThat(get("/about")).startsWith("/about ");
         assertThat(get("/news")).isEqualTo(page);
 
-        String url = "http://localhost:" + node.proxy.localAddress("web").getPort() + "/news?die";
         for (int i = 0; i < 2; i++) {
-            assertThat(start("curl", "-sf", "--noproxy", "*", url).waitFor()).isNotZero();
+            assertThat(start("curl", "-sf", "--noproxy", "*", url("/news?die")).waitFor())
+                    .isNotZero();
         }
     }
 

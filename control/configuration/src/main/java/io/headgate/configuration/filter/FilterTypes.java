@@ -71,6 +71,7 @@ public final class FilterTypes {
             new CacheFilterType(),
             // After all filters that reject or edit the request, so that they apply to hits too.
             new NodeFilterType(FilterPosition.CACHE),
+            new NodeFilterType(FilterPosition.ENDPOINT_LIMITS),
             // After the limits and the cache, so that neither a rejected request nor a hit wakes a pool.
             new NodeFilterType(FilterPosition.SCALING),
             new DerivedFilterType((_, route) -> TemplateFilters.body(route)));

@@ -11,5 +11,7 @@ public enum FilterPosition {
     STATS,
     PROBE,
     CACHE,
+    /** The limits that protect endpoints, on routes with a cache. */
+    ENDPOINT_LIMITS,
     SCALING
 }
