@@ -132,6 +132,16 @@ public final class RequestHead extends MessageHead {
         return copy.parse(own, 0, own.length) == own.length ? copy : null;
     }
 
+    /** Returns a copy of this complete head, which has a path, with another one; null if that would not be valid. */
+    public @Nullable RequestHead withPathAndQuery(String target) {
+        var own = new ByteArrayOutputStream(headersEnd() - lineStart + target.length());
+        own.write(bytes(), lineStart, pathStart() - lineStart);
+        own.writeBytes(target.getBytes(StandardCharsets.ISO_8859_1));
+        own.write(bytes(), targetEnd(), headersEnd() + "\r\n".length() - targetEnd());
+        var copy = new RequestHead(limits());
+        return copy.parse(own.toByteArray(), 0, own.size()) == own.size() ? copy : null;
+    }
+
     /**
      * Returns a copy of this complete head without the lines whose index {@code unwanted} accepts.
      *

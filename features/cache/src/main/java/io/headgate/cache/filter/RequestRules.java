@@ -33,6 +33,7 @@ public final class RequestRules {
     private final List<String> credentialNames;
     private final HeaderEdits credentialHeaders;
     private final Predicate<FilterContext> bypass;
+    private final boolean hasBypass;
 
     /** The credential headers that the route fills from the request. A constant value is the route's own credential. */
     private final Set<String> derivedCredentials;
@@ -42,6 +43,7 @@ public final class RequestRules {
         credentialNames = policy.credentialHeaders();
         credentialHeaders = anySpelling(credentialNames);
         bypass = policy.compileBypass();
+        hasBypass = !policy.bypass().isEmpty();
         derivedCredentials = route.headers()
                 .requestFields()
                 .filter(field -> field.value().constant() == null)
@@ -63,7 +65,19 @@ public final class RequestRules {
                 request.user() != null,
                 request.clientIdentity() != null,
                 request.isConnectionAuthenticated());
-        return reason == null && bypass.test(request) ? BypassReason.RULE : reason;
+        return reason == null && matchesBypass(request) ? BypassReason.RULE : reason;
+    }
+
+    /** Behind a front controller, all requests have the same path, and the conditions mean the client's. */
+    private boolean matchesBypass(FilterContext request) {
+        if (!hasBypass) {
+            return false;
+        }
+        if (!request.isRedirected()) {
+            return bypass.test(request);
+        }
+        FilterContext original = request.withOriginalTarget();
+        return original == null || bypass.test(original) || bypass.test(request);
     }
 
     /** Like {@link #whyBypassed(FilterContext)}, for a request that has no connection and has passed no filter. */

@@ -45,6 +45,13 @@ public interface FilterContext extends RequestDetails {
     /** Returns whether an internal redirect has brought the request to this route. */
     boolean isRedirected();
 
+    /**
+     * Returns a view of a redirected request that has the {@link #originalTarget}, on which conditions can be tested.
+     * Returns null if that target no longer fits into the head.
+     */
+    @Nullable
+    FilterContext withOriginalTarget();
+
     /** Returns whether the request was redirected internally to fetch the page for an error. */
     boolean isForErrorPage();
 

@@ -83,6 +83,9 @@ public final class FilterChain implements FilterContext {
     /** The copy that a filter has asked for, until {@link #bindFork}. */
     private @Nullable FilterChain fork;
 
+    /** Null unless this is a view from {@link #withOriginalTarget}. */
+    private @Nullable RequestPath ownPath;
+
     /** The path of a suspended request. */
     private @Nullable RequestPath savedPath;
 
@@ -230,7 +233,7 @@ public final class FilterChain implements FilterContext {
 
     @Override
     public RequestPath path() {
-        return client().path();
+        return ownPath == null ? client().path() : ownPath;
     }
 
     @Override
@@ -307,6 +310,29 @@ public final class FilterChain implements FilterContext {
     @Override
     public boolean isRedirected() {
         return identity().isRedirected();
+    }
+
+    @Override
+    public @Nullable FilterContext withOriginalTarget() {
+        RequestHead original = head().withPathAndQuery(originalTarget());
+        if (original == null) {
+            return null;
+        }
+        var path = new RequestPath();
+        int from = original.pathStart();
+        int to = original.pathEnd();
+        if (!path.parsePlain(original.bytes(), from, to)
+                && !path.parse(new byte[RequestPath.scratchBytes(to - from)])) {
+            return null;
+        }
+        var view = new FilterChain(worker);
+        view.route = route;
+        view.pool = pool;
+        view.client = client;
+        view.identity = identity;
+        view.head = original;
+        view.ownPath = path;
+        return view;
     }
 
     @Override
