@@ -106,6 +106,9 @@ final class ArrivingBody {
 
     /** A pool has no read timeout by default, so one silent connection could otherwise block its key forever. */
     private void checkProgress(long silentNanos) {
+        if (silentNanos > 0 && predecessor != null) {
+            predecessor.fetchFailed(cache.nowMillis());
+        }
         if (silentNanos > 0 && fill != null) {
             fill.end(Fill.Result.None.INTERRUPTED);
         }

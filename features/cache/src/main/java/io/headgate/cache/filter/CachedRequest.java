@@ -59,7 +59,7 @@ final class CachedRequest implements CacheUse, ExchangeListener {
     /** For this long after a failed fetch, a stale response is served without waiting for the next failure. */
     private static final long OUTAGE_MILLIS = 10_000;
 
-    private static final long RETRY_MILLIS = 1_000;
+    private static final long REFRESH_MILLIS = 1_000;
 
     /** A range that starts further ahead of a body in flight is forwarded, so that a seek does not wait. */
     private static final long MAX_AHEAD_BYTES = 4 << 20;
@@ -154,7 +154,7 @@ final class CachedRequest implements CacheUse, ExchangeListener {
         if (!isForError && !stored.freshness().mayServeWhileRevalidating(nowMillis)) {
             return null;
         }
-        if (running == null && !stored.hasFetchFailedWithin(RETRY_MILLIS, nowMillis)) {
+        if (running == null && stored.isRefreshDue(REFRESH_MILLIS, nowMillis)) {
             OriginFetch.refreshInBackground(target(request, stored.key()), stored, request);
         }
         return isForError

@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The tiers of a node's cache, from the first configuration that uses them on. Guarded by {@code this}. */
 final class CacheService {
+    private static final String BOUND_BY_HEAP =
+            "The Java heap limits the number of entries, so the cache cannot use all"
+                    + " of its memory. Raise -Xmx in HEADGATE_OPTS.";
+
     private final NodeContext context;
     private final PurgeLog purges;
     private final ResponseCache cache;
@@ -63,7 +67,7 @@ final class CacheService {
                         memory.maxEntryBytes(),
                         memory.evictions(),
                         memory.fills(),
-                        sizes.problem()),
+                        cache.isBoundByHeap() ? BOUND_BY_HEAP : sizes.problem()),
                 tier == null ? CacheRow.Disk.NONE : status(tier.stats()));
     }
 
@@ -132,7 +136,7 @@ final class CacheService {
     }
 
     synchronized void release() {
-        cache.retire();
+        cache.retireAt(System.nanoTime() + PurgeComponent.PREDECESSOR_NANOS);
         onDisk(DiskTier::release);
     }
 

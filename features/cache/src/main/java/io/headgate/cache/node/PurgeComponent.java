@@ -22,6 +22,7 @@ import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.telemetry.NodeEvent;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,12 @@ import org.jspecify.annotations.Nullable;
 public final class PurgeComponent implements NodeComponent, CandidateObserver {
     /** A node that is known to reach the store waits this long for its first read of the purges. */
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(2);
+
+    /**
+     * The old process of a handover serves from its cache for this long after its release, so that the last requests of
+     * its connections do not all reach the endpoints. The new one acknowledges no purge until then.
+     */
+    static final long PREDECESSOR_NANOS = 1_000_000_000L;
 
     /** Writing a journal that has failed is tried again about every ten seconds. */
     private static final int MAINTENANCES_PER_RETRY = 20;
@@ -55,6 +62,9 @@ public final class PurgeComponent implements NodeComponent, CandidateObserver {
 
     /** Whether another process serves as this node too, or instead. Guarded by this. */
     private boolean isPaused;
+
+    /** The time at which the old process has stopped serving; null unless that is awaited. Guarded by this. */
+    private @Nullable Long aloneAtNanos;
 
     private boolean hasServed;
     private int maintenances;
@@ -253,6 +263,7 @@ public final class PurgeComponent implements NodeComponent, CandidateObserver {
 
     @Override
     public void maintain() {
+        completeTakeOver(/* waits= */ false);
         if (opened != null && ++maintenances % MAINTENANCES_PER_RETRY == 0) {
             opened.journal().flush();
         }
@@ -260,6 +271,7 @@ public final class PurgeComponent implements NodeComponent, CandidateObserver {
 
     @Override
     public synchronized void saveForHandover() {
+        completeTakeOver(/* waits= */ true);
         isPaused = true;
         if (opened != null) {
             opened.journal().pause();
@@ -276,6 +288,19 @@ public final class PurgeComponent implements NodeComponent, CandidateObserver {
 
     @Override
     public synchronized void takeOver() {
+        aloneAtNanos = System.nanoTime() + (opened == null ? 0 : PREDECESSOR_NANOS);
+        completeTakeOver(/* waits= */ false);
+    }
+
+    private synchronized void completeTakeOver(boolean waits) {
+        Long dueNanos = aloneAtNanos;
+        if (dueNanos == null || (!waits && dueNanos - System.nanoTime() > 0)) {
+            return;
+        }
+        while (dueNanos - System.nanoTime() > 0) {
+            LockSupport.parkNanos(dueNanos - System.nanoTime());
+        }
+        aloneAtNanos = null;
         isPaused = false;
         if (opened != null) {
             acknowledgeAfter(PurgeJournal::takeOver);

@@ -26,7 +26,7 @@ public final class PassMarker extends CacheEntry {
 
     /** Returns whether a status describes the resource, rather than one request or the state of the endpoint. */
     public static boolean describesResource(int status) {
-        return status < 400 || status == 404 || status == 410;
+        return status < 400 || status == 401 || status == 403 || status == 404 || status == 410 || status == 451;
     }
 
     /** Returns whether the next response is probably not storable either. */

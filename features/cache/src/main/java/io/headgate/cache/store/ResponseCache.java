@@ -43,6 +43,7 @@ public final class ResponseCache {
 
     private final PurgeLog purges;
     private final InstantSource clock;
+    private final long maxHeapBytes;
     private final BodyMemory memory;
     private final Cache<CacheKey, CacheEntry> entries;
     private final Policy.Eviction<CacheKey, CacheEntry> eviction;
@@ -59,12 +60,18 @@ public final class ResponseCache {
 
     private volatile long maxEntryBytes;
     private volatile @Nullable DiskTier disk;
-    private volatile boolean isRetired;
+    private volatile long retiredAtNanos;
+    private volatile boolean isRetiring;
 
     /** Confined to the thread that calls {@link #maintain}. */
     private Iterator<CacheEntry> sweep = Collections.emptyIterator();
 
     public ResponseCache(long memoryBytes, long maxEntryBytes, PurgeLog purges, InstantSource clock) {
+        this(memoryBytes, maxEntryBytes, purges, clock, Runtime.getRuntime().maxMemory());
+    }
+
+    ResponseCache(long memoryBytes, long maxEntryBytes, PurgeLog purges, InstantSource clock, long maxHeapBytes) {
+        this.maxHeapBytes = maxHeapBytes;
         this.purges = purges;
         this.clock = clock;
         memory = new BodyMemory(memoryBytes);
@@ -93,13 +100,14 @@ public final class ResponseCache {
         }
     }
 
-    /** Makes all entries invalid for good, because another process acknowledges purges from now on. */
-    public void retire() {
-        isRetired = true;
+    /** Makes all entries invalid for good from a time on, after which another process acknowledges purges. */
+    public void retireAt(long nanos) {
+        retiredAtNanos = nanos;
+        isRetiring = true;
     }
 
     public boolean isRetired() {
-        return isRetired;
+        return isRetiring && System.nanoTime() - retiredAtNanos >= 0;
     }
 
     public BodyMemory memory() {
@@ -134,7 +142,7 @@ public final class ResponseCache {
     /** Returns whether neither a purge nor a change of its resource applies to an entry. */
     public boolean isValid(CacheEntry entry) {
         Provenance provenance = entry.provenance();
-        if (isRetired || provenance.resource().hasChanged()) {
+        if (isRetired() || provenance.resource().hasChanged()) {
             return false;
         }
         long sequence = purges.sequence();
@@ -275,8 +283,7 @@ public final class ResponseCache {
 
     /** Returns the footprint, or more if a cache full of such entries would take too much of the heap. */
     private int weight(CacheEntry entry) {
-        double budgetPerHeapByte =
-                (double) memory.maxBytes() * HEAP_DIVISOR / Runtime.getRuntime().maxMemory();
+        double budgetPerHeapByte = (double) memory.maxBytes() * HEAP_DIVISOR / maxHeapBytes;
         return (int) Math.max((double) footprint(entry), entry.heapBytes() * budgetPerHeapByte);
     }
 
@@ -440,6 +447,12 @@ public final class ResponseCache {
     /** Empties the memory tier. */
     public void clear() {
         entries.invalidateAll();
+    }
+
+    /** Returns whether the cache is full with much of its budget unused, because the heap bounds its entries. */
+    public boolean isBoundByHeap() {
+        return eviction.weightedSize().orElse(0) > eviction.getMaximum() / 10 * 9
+                && memory.usedBytes() < memory.maxBytes() / 4 * 3;
     }
 
     public CacheStats stats() {

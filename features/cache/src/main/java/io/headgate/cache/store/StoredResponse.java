@@ -21,6 +21,9 @@ public final class StoredResponse extends CacheEntry {
     /** The time at which a fetch of a newer response has last failed. */
     private volatile long failedAtMillis = NEVER;
 
+    /** The time at which a refresh in the background has last begun. */
+    private volatile long refreshedAtMillis = NEVER;
+
     /** Creates a response whose body is complete. */
     public StoredResponse(CacheKey key, Provenance provenance, StoredHead head, CachedBody body) {
         this(key, provenance, head, body, body.length(), /* progress= */ null);
@@ -74,6 +77,15 @@ public final class StoredResponse extends CacheEntry {
 
     public boolean hasFetchFailedWithin(long millis, long nowMillis) {
         return Math.abs(nowMillis - failedAtMillis) < millis;
+    }
+
+    /** Returns whether no refresh has begun within {@code millis}, and records one if so. A race allows two. */
+    public boolean isRefreshDue(long millis, long nowMillis) {
+        boolean isDue = Math.abs(nowMillis - refreshedAtMillis) >= millis;
+        if (isDue) {
+            refreshedAtMillis = nowMillis;
+        }
+        return isDue;
     }
 
     /** Returns whether the caller may keep a compressed form. One does at a time, until {@link #endEncoding}. */

@@ -223,6 +223,55 @@ class CacheFilterTest {
     }
 
     @Test
+    void aResponseThatMustBeRevalidatedReplacesNoError() throws Exception {
+        serve("cache: { stale-if-error: 1h }");
+        origin = _ -> fresh("v1").header("cache-control", "must-revalidate");
+        bed.get("/a");
+        backend.close();
+        bed.advance(PAST_LIFETIME);
+
+        assertThat(bed.get("/a").statusCode()).isBetween(502, 503);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"403, 403, 3", "429, 200, 2"})
+    void aRefreshThatIsForbiddenRemovesTheEntryAndOneThatIsThrottledIsNotRepeatedAtOnce(
+            int status, int expectedStatus, int expectedFetches) throws Exception {
+        serve("cache: { stale-while-revalidate: 1m }");
+        bed.get("/a");
+        origin = _ -> Reply.of(status);
+        bed.advance(PAST_LIFETIME);
+        bed.get("/a");
+        awaitNoFill();
+
+        assertThat(bed.get("/a").statusCode()).isEqualTo(expectedStatus);
+        awaitNoFill();
+        assertThat(fetches).hasSize(expectedFetches);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{ path: /cart }",
+                "{ query: { cart: 'yes' } }",
+                "{ text: { template: '${decoded-path}', regex: '/cart.*' } }"
+            })
+    void aBypassConditionSeesTheClientsUrlBehindAFrontController(String condition) throws Exception {
+        bed.serve("""
+                pools: { app: { endpoints: ["127.0.0.1:%d"] } }
+                hosts:
+                  localhost:
+                    route-order: file
+                    routes:
+                      - { match: { path: { regex: '/index[.]php' } }, pool: app, cache: { bypass: [%s] } }
+                      - { internal-redirect: /index.php }
+                """.formatted(backend.port(), condition));
+
+        assertThat(status(bed.get("/x/../cart/1?cart=yes"))).isEqualTo("fwd=bypass; detail=rule");
+        assertThat(status(bed.get("/news"))).contains("stored");
+    }
+
+    @Test
     void concurrentMissesShareOneFetchForEachVariant() throws Exception {
         serve("cache: { lock-timeout: 1m }");
         var release = new CountDownLatch(1);
