@@ -191,7 +191,7 @@ class DiskCacheSystemTest {
         Files.write(file, content);
     }
 
-    /** The load leaves out the first two pages. The old process forwards what it gets late in its drain. */
+    /** The load leaves out the first two pages. While it drains, the old process forwards what is on disk only. */
     private void handOverUnderLoad(NodeProcess node) throws Exception {
         var isDone = new AtomicBoolean();
         var drained = new AtomicInteger();

@@ -78,7 +78,12 @@ public final class CacheFilter implements HttpFilter {
         if (primary == null) {
             return bypass(request, BypassReason.KEY);
         }
-        if (lookUp(primary, request, worker).entry() instanceof StoredResponse response
+        CacheEntry entry = lookUp(primary, request, worker).entry();
+        if (entry == null && cache.isRetiring()) {
+            // The disk tier belongs to the new process by now, and nothing that is stored here would be used.
+            return bypass(request, BypassReason.HANDOVER);
+        }
+        if (entry instanceof StoredResponse response
                 && response.freshness().isFresh(cache.nowMillis())
                 && response.body().tryRetain()) {
             request.reportCache(HIT);

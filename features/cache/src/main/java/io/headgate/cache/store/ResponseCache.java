@@ -106,6 +106,10 @@ public final class ResponseCache {
         isRetiring = true;
     }
 
+    public boolean isRetiring() {
+        return isRetiring;
+    }
+
     public boolean isRetired() {
         return isRetiring && System.nanoTime() - retiredAtNanos >= 0;
     }

@@ -223,6 +223,18 @@ class CacheFilterTest {
     }
 
     @Test
+    void aRetiringCacheServesWhatItHasUntilItsTimeAndStoresNothing() throws Exception {
+        serve("cache: true");
+        bed.get("/a");
+        bed.cache.retireAt(System.nanoTime() + Duration.ofHours(1).toNanos());
+
+        assertThat(status(bed.get("/a"))).startsWith("hit");
+        assertThat(status(bed.get("/b"))).isEqualTo("fwd=bypass; detail=handover");
+        bed.cache.retireAt(System.nanoTime());
+        assertThat(status(bed.get("/a"))).isEqualTo("fwd=bypass; detail=handover");
+    }
+
+    @Test
     void aResponseThatMustBeRevalidatedReplacesNoError() throws Exception {
         serve("cache: { stale-if-error: 1h }");
         origin = _ -> fresh("v1").header("cache-control", "must-revalidate");
