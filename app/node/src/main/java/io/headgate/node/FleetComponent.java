@@ -50,6 +50,13 @@ final class FleetComponent implements NodeComponent {
     }
 
     @Override
+    public void saveForHandover() {
+        if (shared != null) {
+            shared.saveForHandover();
+        }
+    }
+
+    @Override
     public void release() {
         if (shared != null) {
             shared.leave();

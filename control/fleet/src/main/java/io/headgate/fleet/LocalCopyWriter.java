@@ -13,9 +13,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Saves the active shared configuration in a node's data directory. It writes a few seconds after a change and at
- * shutdown, not at every change, because each write waits for the disk, which a store member on the same machine needs
- * more. A node that is killed in between starts with the previous configuration, unless the store is reachable.
+ * Saves the active shared configuration in a node's data directory. It writes a few seconds after a change, before a
+ * handover and at shutdown, not at every change, because each write waits for the disk, which a store member on the
+ * same machine needs more. A node that is killed in between starts with the previous configuration, unless the store is
+ * reachable.
  */
 final class LocalCopyWriter implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
@@ -30,7 +31,7 @@ final class LocalCopyWriter implements AutoCloseable {
     /** Null while there is nothing to save. */
     private final AtomicReference<@Nullable Pending> pending = new AtomicReference<>();
 
-    /** The copy in the directory. Confined to the task, as is the next field. */
+    /** The copy in the directory. Guarded by this, as is the next field. */
     private @Nullable LocalConfigCopy saved;
 
     /** The last copy whose failure was logged. */
@@ -62,6 +63,15 @@ final class LocalCopyWriter implements AutoCloseable {
         task.wake();
     }
 
+    /** Saves a pending copy on the calling thread. */
+    void flush() {
+        try {
+            write();
+        } catch (IOException _) {
+            task.wake(); // The failure has been reported, and the task tries again.
+        }
+    }
+
     private final class Writes implements SupervisedTask.Step {
         @Override
         public Duration run() throws IOException {
@@ -82,7 +92,7 @@ final class LocalCopyWriter implements AutoCloseable {
         }
     }
 
-    private void write() throws IOException {
+    private synchronized void write() throws IOException {
         Pending next = pending.getAndSet(null);
         if (next == null || next.copy().equals(saved)) {
             return;

@@ -453,6 +453,11 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
         }
     }
 
+    /** Saves the active configuration, so that the next process does not start with the previous one. */
+    public void saveForHandover() {
+        copyWriter.flush();
+    }
+
     @Override
     public Supplier<List<CookieSecret>> secrets() {
         return secrets;

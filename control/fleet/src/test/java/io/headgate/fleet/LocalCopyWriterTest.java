@@ -52,6 +52,16 @@ class LocalCopyWriterTest {
     }
 
     @Test
+    void aFlushSavesThePendingCopyBeforeItReturns() {
+        try (var events = new EventLog(InstantSource.system());
+                var keeper = keeper(folder, Duration.ofDays(1), events)) {
+            keeper.save(copy(1));
+            keeper.flush();
+            assertThat(LocalConfigCopy.load(folder)).contains(copy(1));
+        }
+    }
+
+    @Test
     void theLastOneIsKeptAtTheEnd() {
         try (var events = new EventLog(InstantSource.system())) {
             try (var keeper = keeper(folder, Duration.ofDays(1), events)) {
