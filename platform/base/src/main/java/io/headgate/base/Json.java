@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.io.JsonStringEncoder;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.MapperFeature;
@@ -68,5 +69,13 @@ public final class Json {
      */
     public static <T> T read(byte[] json, Class<T> type) {
         return Mapper.OF_RECORDS.readValue(json, type);
+    }
+
+    /** Like {@link #read}, but rejects an object with a repeated key, of which one value would be lost. */
+    public static <T> T readUnambiguous(byte[] json, Class<T> type) {
+        return Mapper.OF_RECORDS
+                .readerFor(type)
+                .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                .readValue(json);
     }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * header   "HGPJ", version:4, length of the file:8, CRC32C of all from the epoch to that length:4
  * epoch:8
  * record   sequence:8, floor:8, count:4 x (hash:8, sequence:8), count:4 x prefix length:4, count:4 x (from:8, to:8),
- *          candidate:8, has position:1 [, list:UTF, number:8, id:UTF]
+ *          candidate:8, revision:8, has position:1 [, list:UTF, number:8, id:UTF]
  * record   ...
  * </pre>
  *
@@ -36,9 +36,13 @@ final class JournalFormat {
      * One record of the file.
      *
      * @param candidate the sequence since which a candidate is served, or {@link PurgeJournal#NO_CANDIDATE}
+     * @param revision the highest revision of the configuration that the node has served
      */
     record Step(
-            PurgeRecord change, long candidate, @Nullable PurgePosition position) {}
+            PurgeRecord change,
+            long candidate,
+            long revision,
+            @Nullable PurgePosition position) {}
 
     /** @param steps at least one */
     record Content(long epoch, List<Step> steps) {}
@@ -84,6 +88,7 @@ final class JournalFormat {
             out.writeLong(span.to());
         }
         out.writeLong(step.candidate());
+        out.writeLong(step.revision());
         PurgePosition position = step.position();
         out.writeBoolean(position != null);
         if (position != null) {
@@ -154,6 +159,7 @@ final class JournalFormat {
         }
         return new Step(
                 new PurgeRecord(sequence, floor, marks, prefixLengths, spans),
+                in.readLong(),
                 in.readLong(),
                 in.readBoolean() ? new PurgePosition(in.readUTF(), in.readLong(), in.readUTF()) : null);
     }

@@ -11,6 +11,8 @@ import java.nio.file.StandardOpenOption;
 
 /** The file of a {@link PurgeJournal}. Every change is durable when it returns. {@code toString} names the file. */
 public interface JournalStorage {
+    boolean isMissing();
+
     /** Returns the content, which is empty if there is no file. */
     byte[] read() throws IOException;
 
@@ -33,7 +35,8 @@ public interface JournalStorage {
         /** Several times the size at which a journal is compacted. */
         private static final int MAX_BYTES = 32 << 20;
 
-        private boolean isMissing() {
+        @Override
+        public boolean isMissing() {
             return !Files.isDirectory(directory) || Files.notExists(file);
         }
 

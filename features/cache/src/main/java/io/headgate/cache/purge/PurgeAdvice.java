@@ -41,10 +41,18 @@ public final class PurgeAdvice {
                         unknownHost(url),
                         Stream.of("The * in " + url + " is no wildcard. Purge a prefix to cover several URLs."));
             case Purge.Url(String url) -> unknownHost(url);
+            case Purge.Prefix(String prefix)
+            when prefix.contains("?") && !prefix.endsWith("?") ->
+                Stream.concat(
+                        unknownHost(prefix),
+                        Stream.of(prefix + " covers only queries that start like that without their ignored"
+                                + " parameters. Purge the URL without a query to cover all."));
             case Purge.Prefix(String prefix) -> unknownHost(prefix);
             case Purge.Tag(String tag)
             when tag.contains(" ") || tag.contains(",") ->
                 Stream.of(Json.quoted(tag) + " was purged as one tag. Give several tags one by one.");
+            case Purge.Tag(String tag)
+            when tag.contains("*") -> Stream.of("The * in the tag " + Json.quoted(tag) + " is no wildcard.");
             case Purge.Tag _, Purge.All _, Purge.Since _ -> Stream.empty();
         };
     }

@@ -45,6 +45,9 @@ public final class PurgeJournal {
     /** The sequence since which the node serves a candidate that may still be rolled back. */
     private long candidate = NO_CANDIDATE;
 
+    /** The highest revision that this process or an earlier one has served; 0 for none. */
+    private long revision;
+
     /** Null until {@link #keepFile} is called. The file is left alone until then. */
     private @Nullable Boolean keepsFile;
 
@@ -78,6 +81,7 @@ public final class PurgeJournal {
         log.apply(PurgeRecord.empty(Math.max(log.sequence() + SEQUENCES_SKIPPED, nowMillis << 20)));
         Step last = content.steps().getLast();
         position = last.position();
+        revision = last.revision();
         if (last.candidate() != NO_CANDIDATE) {
             // No process starts with a candidate, and this one cannot know whether it was committed.
             log.add(new Purge.Since(last.candidate()));
@@ -157,6 +161,18 @@ public final class PurgeJournal {
         }
     }
 
+    synchronized long revision() {
+        return revision;
+    }
+
+    /** Notes that entries may stem from a revision, so that a later process can purge them when it is undone. */
+    synchronized void served(long number) {
+        if (number > revision) {
+            revision = number;
+            record(PurgeRecord.empty(log.sequence()));
+        }
+    }
+
     /** Sets whether the node has a disk tier, which needs the file, and settles the journal. */
     public synchronized void keepFile(boolean hasDiskTier) {
         keepsFile = hasDiskTier;
@@ -202,7 +218,7 @@ public final class PurgeJournal {
         if (current != null && !isPaused && current.length() < 2 * compactedBytes + MIN_GROWTH_BYTES) {
             try {
                 long offset = current.length();
-                byte[] record = current.next(new Step(change, candidate, position));
+                byte[] record = current.next(new Step(change, candidate, revision, position));
                 storage.append(offset, record, current.header());
                 file = current;
             } catch (IOException _) {
@@ -212,8 +228,11 @@ public final class PurgeJournal {
         flush();
     }
 
-    /** Writes or deletes the file if it is out of date, as it is after a failure. */
+    /** Writes or deletes the file if it is out of date, as it is after a failure or once it has been deleted. */
     public synchronized void flush() {
+        if (file != null && storage.isMissing()) {
+            file = null;
+        }
         if (isPaused || file != null || keepsFile == null) {
             return;
         }
@@ -233,7 +252,7 @@ public final class PurgeJournal {
     private void rewrite() throws IOException {
         isDeleted = false;
         var next = new JournalFormat();
-        storage.replace(next.begin(log.epoch(), new Step(log.snapshot(), candidate, position)));
+        storage.replace(next.begin(log.epoch(), new Step(log.snapshot(), candidate, revision, position)));
         compactedBytes = next.length();
         file = next;
     }

@@ -57,9 +57,10 @@ public record PurgeRequest(List<String> urls, List<String> prefixes, List<String
         if (json.length > MAX_BODY_BYTES) {
             throw invalid("the request has " + json.length + " bytes", "at most " + MAX_BODY_BYTES);
         }
-        if (!(Attempt.<Object>at(() -> Json.read(json, Object.class)) instanceof Attempt.Made<Object>(var value)
+        if (!(Attempt.<Object>at(() -> Json.readUnambiguous(json, Object.class))
+                        instanceof Attempt.Made<Object>(var value)
                 && value instanceof Map<?, ?> fields)) {
-            throw invalid("the request is not a JSON object", BODY);
+            throw invalid("the request is not a JSON object with distinct keys", BODY);
         }
         for (Object key : fields.keySet()) {
             if (!KEYS.contains(String.valueOf(key))) {

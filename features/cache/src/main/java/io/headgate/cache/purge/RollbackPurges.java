@@ -31,6 +31,9 @@ public final class RollbackPurges {
 
     private final PurgeJournal journal;
 
+    /** The highest revision of earlier processes. This one may start with a lower one, from its local copy. */
+    private final long inheritedRevision;
+
     /** Null before the first. */
     private @Nullable Version active;
 
@@ -42,6 +45,7 @@ public final class RollbackPurges {
 
     public RollbackPurges(PurgeJournal journal) {
         this.journal = journal;
+        inheritedRevision = journal.revision();
     }
 
     /** Keeps the entries of the active candidate, because it has been committed. */
@@ -85,6 +89,7 @@ public final class RollbackPurges {
     /** Notes that {@code next} is active. */
     public void commit(Version next) {
         active = next;
+        journal.served(next.revision());
         acceptedSequence = null;
     }
 
@@ -114,7 +119,12 @@ public final class RollbackPurges {
 
     private void purgeUndoneRevisions(Version next) {
         Long restored = next.restores();
-        if (restored != null && active != null && active.revision() > restored && isNewRevision(next)) {
+        if (restored == null || !isNewRevision(next) || next.revision() == inheritedRevision) {
+            return;
+        }
+        if (restored < inheritedRevision) {
+            journal.purge(List.of(new Purge.Since(0)));
+        } else if (active != null && active.revision() > restored) {
             Map.Entry<Long, Long> firstUndone = firstSequences.higherEntry(restored);
             journal.purge(List.of(new Purge.Since(firstUndone == null ? 0 : firstUndone.getValue())));
         }

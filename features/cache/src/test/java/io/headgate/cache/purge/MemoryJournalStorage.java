@@ -17,6 +17,11 @@ public final class MemoryJournalStorage implements JournalStorage {
     public Disk disk = Disk.WORKING;
 
     @Override
+    public boolean isMissing() {
+        return content.length == 0;
+    }
+
+    @Override
     public byte[] read() {
         return content.clone();
     }

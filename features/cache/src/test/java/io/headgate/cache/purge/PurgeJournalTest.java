@@ -16,6 +16,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PurgeJournalTest {
     private static final List<Purge> ONE = List.of(new Purge.Url("h/one"));
@@ -60,9 +62,10 @@ class PurgeJournalTest {
     @Test
     void aFileOfVersion1IsRead() {
         storage.content = Base64.getMimeDecoder().decode("""
-                SEdQSgAAAAEAAAAAAAAAzL9DcVUxu9eRYQygAwAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAD//////////wAAAAAAAAAA
-                AQAAAAAAAAAAAAAABbjfMM0zzQdnAAAAAAAAAAHpRNWOoGftEQAAAAAAAAAByNpxVVwN8mIAAAAAAAAAAejuIWrtjLZ4AAAA
-                AAAAAAGy3eGKAuprTgAAAAAAAAABAAAAAQAAAAYAAAAA//////////8BAARsaXN0AAAAAAAAAAMAAmlk
+                SEdQSgAAAAEAAAAAAAAA3Hbgl4oxu9eRYQygAwAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAD//////////wAAAAAAAAAA
+                AAAAAAAAAAABAAAAAAAAAAAAAAAFuN8wzTPNB2cAAAAAAAAAAelE1Y6gZ+0RAAAAAAAAAAHI2nFVXA3yYgAAAAAAAAAB6O4h
+                au2MtngAAAAAAAAAAbLd4YoC6mtOAAAAAAAAAAEAAAABAAAABgAAAAD//////////wAAAAAAAAAAAQAEbGlzdAAAAAAAAAAD
+                AAJpZA==
                 """);
 
         PurgeJournal journal = start(storage);
@@ -229,5 +232,35 @@ class PurgeJournalTest {
 
         node.serve(9, null, 2L);
         assertThat(node.valid(good, restored)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"6 7", "5 6 7", "5 7", "7"})
+    void aRollbackPurgesWhatAnEarlierProcessHasFetchedWhicheverRevisionsTheNextOneLoads(String revisions) {
+        var first = new ChangingNode();
+        first.serve(5, null, null);
+        long bad = first.serve(6, null, null);
+
+        var second = new ChangingNode();
+        long restored = 0;
+        for (String revision : revisions.split(" ", -1)) {
+            assertThat(second.valid(bad)).containsExactly(bad);
+            restored = second.serve(Long.parseLong(revision), null, revision.equals("7") ? Long.valueOf(5) : null);
+        }
+        assertThat(second.valid(bad, restored)).containsExactly(restored);
+
+        var third = new ChangingNode();
+        third.serve(7, null, 5L);
+        assertThat(third.valid(bad, restored)).containsExactly(restored);
+    }
+
+    @Test
+    void aDeletedFileIsWrittenAgainSoThatTheDiskTierOutlastsARestart() {
+        PurgeJournal journal = start(storage);
+        storage.content = new byte[0];
+
+        journal.flush();
+
+        assertThat(start(storage).log().epoch()).isEqualTo(journal.log().epoch());
     }
 }

@@ -79,6 +79,7 @@ class PurgeRequestTest {
             {"prefixes": [""]}                | prefix "" (expected: a host and a path
             {"prefixes": ["h/img/*"]}         | ends with *
             {"tags": [" "]}                   | a tag is empty
+            {"tags": ["a"], "tags": ["b"]}    | with distinct keys
             """)
     void aRequestThatCouldPurgeLessThanWasMeantIsRejected(String json, String message) {
         assertThatIllegalArgumentException().isThrownBy(() -> read(json)).withMessageContaining(message);
