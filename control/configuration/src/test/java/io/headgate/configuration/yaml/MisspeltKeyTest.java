@@ -58,6 +58,7 @@ final class MisspeltKeyTest {
             "zones",
             "records",
             "types",
+            "ttl",
             "variables",
             "parameters",
             "weights");
