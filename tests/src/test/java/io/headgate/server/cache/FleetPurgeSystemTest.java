@@ -262,7 +262,7 @@ class FleetPurgeSystemTest {
             node.await("revision 2 is active");
             assertThat(east.getAll("/stable", "/new", "/promoted")).isEqualTo("123");
 
-            succeed("rollback", "1");
+            succeed("rollback", "1", "--message", "the new policy is worse");
             assertThat(east.getAll("/stable", "/new", "/promoted")).isEqualTo("124");
         }
     }

@@ -317,7 +317,7 @@ public final class ConfigEditor {
     /** Like {@link #rollback(long, boolean, Attribution)}, but only if {@code base}, unless null, is the newest. */
     public Outcome rollback(long number, @Nullable Long base, boolean force, Attribution attribution) {
         ConfigRevision old = required(number);
-        return commit(attribution, current -> planRollback(current, old, base, force));
+        return commit(attribution, number, current -> planRollback(current, old, base, force));
     }
 
     /** Like {@link #rollback(long, Long, boolean, Attribution)}, but writes nothing. */
@@ -363,9 +363,13 @@ public final class ConfigEditor {
     }
 
     private Outcome commit(Attribution attribution, Planner planner) {
+        return commit(attribution, /* restores= */ null, planner);
+    }
+
+    private Outcome commit(Attribution attribution, @Nullable Long restores, Planner planner) {
         var last = new Plan[1];
-        ConfigRevision after =
-                repository.commit(attribution.time(), attribution.author(), attribution.message(), current -> {
+        ConfigRevision after = repository.commit(
+                attribution.time(), attribution.author(), attribution.message(), restores, current -> {
                     last[0] = planner.of(current);
                     return last[0].difference;
                 });

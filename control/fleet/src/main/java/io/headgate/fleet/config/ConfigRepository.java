@@ -292,6 +292,11 @@ public final class ConfigRepository {
      * @throws ConfigRejectedException if {@code edit} throws it, or if a value is too large
      */
     public ConfigRevision commit(String time, String author, String message, Edit edit) {
+        return commit(time, author, message, /* restores= */ null, edit);
+    }
+
+    /** @param restores the revision that the edit rolls back to; null for another change */
+    ConfigRevision commit(String time, String author, String message, @Nullable Long restores, Edit edit) {
         List<String> writtenBatches = new ArrayList<>();
         var known = new ConfigRevision[] {ConfigRevision.NONE};
         return store.run(IsolationLevel.STRICT, transaction -> {
@@ -321,7 +326,7 @@ public final class ConfigRepository {
             }
             String id =
                     (current.number() + 1) + "-" + transaction.id().toString().substring(0, 8);
-            var draft = RevisionDraft.of(current, id, difference, time, author, message);
+            var draft = RevisionDraft.of(current, id, difference, time, author, message, restores);
             ConfigRevision next = draft.revision();
             Written written = RevisionWriter.write(before, next, draft.changes(), hasOlderNodes(next), limits);
             Map<Bytes, Bytes> values = new TreeMap<>(draft.values());

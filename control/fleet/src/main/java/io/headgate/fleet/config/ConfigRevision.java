@@ -1,5 +1,6 @@
 package io.headgate.fleet.config;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.headgate.configuration.objects.ConfigObjectId;
 import java.util.Collections;
 import java.util.HashSet;
@@ -19,13 +20,25 @@ import org.jspecify.annotations.Nullable;
  * @param author as {@code user@machine}
  * @param message the author's reason; may be empty
  * @param objects the storage location of each object, by {@link ConfigObjectId}
+ * @param lastRollback the latest rollback up to this revision, for a node that skips revisions; null if none is known
  */
 public record ConfigRevision(
-        long number, String id, String time, String author, String message, SortedMap<String, ObjectRef> objects) {
+        long number,
+        String id,
+        String time,
+        String author,
+        String message,
+        SortedMap<String, ObjectRef> objects,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Rollback lastRollback) {
     /** The empty revision that precedes the first commit. */
     public static final ConfigRevision NONE = new ConfigRevision(0, "", "", "", "", new TreeMap<>());
 
-    private static final String ROLLBACK = "rollback to revision ";
+    /** The revision {@code number}, which has the contents of the earlier revision {@code restored}. */
+    public record Rollback(long number, long restored) {
+        public boolean undoes(long revision) {
+            return restored < revision && revision < number;
+        }
+    }
 
     /**
      * A reference to a stored object.
@@ -39,6 +52,12 @@ public record ConfigRevision(
         objects = Collections.unmodifiableSortedMap(new TreeMap<>(objects));
     }
 
+    /** Creates a revision without a known rollback. */
+    public ConfigRevision(
+            long number, String id, String time, String author, String message, SortedMap<String, ObjectRef> objects) {
+        this(number, id, time, author, message, objects, /* lastRollback= */ null);
+    }
+
     /** Returns the value of the store's head key while this is the latest revision. */
     public String head() {
         return number + " " + id;
@@ -46,12 +65,7 @@ public record ConfigRevision(
 
     /** Returns the default message of a rollback to revision {@code number}. */
     public static String rollbackMessage(long number) {
-        return ROLLBACK + number;
-    }
-
-    /** Returns the revision that this one rolls back to, if it has the {@link #rollbackMessage}; otherwise null. */
-    public @Nullable Long restoredRevision() {
-        return message.matches(ROLLBACK + "[0-9]{1,18}") ? Long.valueOf(message.substring(ROLLBACK.length())) : null;
+        return "rollback to revision " + number;
     }
 
     /** Returns the ids of all objects. */

@@ -23,10 +23,17 @@ record RevisionDraft(
      * Creates the draft that follows {@code current}.
      *
      * @param id the {@link ConfigRevision#id} of the new revision
+     * @param restores the revision that it rolls back to; null for another change
      * @throws ConfigRejectedException if an object is too large
      */
     static RevisionDraft of(
-            ConfigRevision current, String id, Difference difference, String time, String author, String message) {
+            ConfigRevision current,
+            String id,
+            Difference difference,
+            String time,
+            String author,
+            String message,
+            @Nullable Long restores) {
         long number = current.number() + 1;
         SortedMap<String, @Nullable ObjectRef> changes = new TreeMap<>();
         Map<Bytes, Bytes> values = new TreeMap<>();
@@ -37,7 +44,10 @@ record RevisionDraft(
             values.put(ConfigStoreKeys.object(batch, object.toString()), sized(object.toString(), Bytes.of(text)));
         });
         SortedMap<String, ObjectRef> objects = RevisionReader.changed(current.objects(), changes);
-        return new RevisionDraft(new ConfigRevision(number, id, time, author, message, objects), changes, values);
+        ConfigRevision.Rollback rollback =
+                restores == null ? current.lastRollback() : new ConfigRevision.Rollback(number, restores);
+        return new RevisionDraft(
+                new ConfigRevision(number, id, time, author, message, objects, rollback), changes, values);
     }
 
     /** Returns the value, or rejects it if it is too large for the store. */

@@ -1,5 +1,6 @@
 package io.headgate.fleet.config;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.headgate.base.Json;
 import io.headgate.fleet.config.ConfigRevision.ObjectRef;
@@ -105,7 +106,8 @@ sealed interface StoredRevision {
             int parts,
             long weight,
             String before,
-            @Nullable SortedMap<String, @Nullable ObjectRef> changes)
+            @Nullable SortedMap<String, @Nullable ObjectRef> changes,
+            @JsonInclude(JsonInclude.Include.NON_NULL) ConfigRevision.@Nullable Rollback lastRollback)
             implements StoredRevision {
         private static final Bytes PREFIX = Bytes.of("{\"layout\":");
         private static final String UPGRADE_HINT = "this configuration takes a newer release of headgate";
@@ -134,7 +136,8 @@ sealed interface StoredRevision {
                     parts,
                     weight,
                     before,
-                    changes);
+                    changes,
+                    revision.lastRollback());
         }
 
         @Override
@@ -144,7 +147,7 @@ sealed interface StoredRevision {
 
         /** The revision, given all its objects. */
         ConfigRevision with(SortedMap<String, ObjectRef> all) {
-            return new ConfigRevision(number, id, time, author, message, all);
+            return new ConfigRevision(number, id, time, author, message, all, lastRollback);
         }
     }
 }

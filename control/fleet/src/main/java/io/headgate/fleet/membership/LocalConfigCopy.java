@@ -78,7 +78,13 @@ public record LocalConfigCopy(
             versions.put(object.toString(), new ConfigRevision.ObjectRef(revision.number() + 1, "candidate-" + id));
         });
         var changed = new ConfigRevision(
-                revision.number(), revision.id(), revision.time(), revision.author(), revision.message(), versions);
+                revision.number(),
+                revision.id(),
+                revision.time(),
+                revision.author(),
+                revision.message(),
+                versions,
+                revision.lastRollback());
         return new LocalConfigCopy(changed, texts, secret, secrets, drains);
     }
 

@@ -305,6 +305,19 @@ class ConfigEditorTest {
     }
 
     @Test
+    void aRollbackIsRecordedInItsRevisionAndInLaterOnes() {
+        apply(FRONT);
+        apply(FRONT.replace("api: {", "api: { policy: random,"));
+        assertThat(shared.newest().lastRollback()).isNull();
+
+        editor.rollback(1, /* force= */ false, SIGNATURE);
+        assertThat(shared.newest().lastRollback()).isEqualTo(new ConfigRevision.Rollback(3, 1));
+        apply(FRONT.replace("api: {", "api: { policy: round-robin,"));
+        assertThat(shared.newest().number()).isEqualTo(4);
+        assertThat(shared.newest().lastRollback()).isEqualTo(new ConfigRevision.Rollback(3, 1));
+    }
+
+    @Test
     void aRollbackWarnsThatADrainedSiteStaysDrained() {
         long beforeTheDrain = apply(FRONT).after().number();
         decide("east", SiteDrain.AT_ONCE);

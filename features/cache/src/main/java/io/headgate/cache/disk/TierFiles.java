@@ -298,8 +298,12 @@ final class TierFiles {
     private boolean hasRoomFor(long bytes) throws IOException {
         long reserve = volume.reserveBytes();
         // Some file systems report no size.
-        if (reserve == 0 || volume.free().bytes() - bytes >= reserve) {
+        long left = reserve == 0 ? 0 : volume.free().bytes() - bytes;
+        // The room that evictions make does not end the problem.
+        if (left >= 2 * reserve) {
             health.clear(Problem.LOW_SPACE);
+        }
+        if (left >= reserve) {
             return true;
         }
         isFreeing = true;

@@ -17,6 +17,7 @@ import io.headgate.configuration.model.Configuration;
 import io.headgate.fleet.CandidateSlot;
 import io.headgate.fleet.SharedConfigSource;
 import io.headgate.fleet.config.ConfigRevision;
+import io.headgate.fleet.config.ConfigRevision.Rollback;
 import io.headgate.fleet.store.StoreAddress;
 import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.telemetry.NodeEvent;
@@ -132,35 +133,38 @@ public final class PurgeComponent implements NodeComponent, CandidateObserver {
     public Change prepare(Configuration next, ProxySnapshot snapshot) {
         SharedConfigSource shared = context.shared();
         if (shared == null) {
-            return change(next, snapshot.revision(), probation, /* restores= */ null);
+            return change(next, snapshot.revision(), probation, /* rollback= */ null);
         }
         CandidateSlot slot = shared.candidates();
         CandidateSlot.Offer loading = slot.loading();
         if (opened != null && slot.isActiveCommitted()) {
             opened.rollbacks().accept();
         }
-        return change(next, snapshot.revision(), loading == null ? null : loading.id(), restoredBy(slot.revision()));
+        return change(
+                next, snapshot.revision(), loading == null ? null : loading.id(), relevantRollback(slot.revision()));
     }
 
-    /** Returns the revision that a rollback restores, unless it changes nothing that responses depend on. */
-    private static @Nullable Long restoredBy(ConfigRevision loaded) {
-        Long restored = loaded.restoredRevision();
-        return restored != null && loaded.changed().stream().anyMatch(id -> id.matches("(hosts|pools|files)/.*"))
-                ? restored
-                : null;
+    /** Returns the latest rollback, unless nothing that responses depend on has changed with it or since. */
+    private static @Nullable Rollback relevantRollback(ConfigRevision loaded) {
+        Rollback rollback = loaded.lastRollback();
+        boolean isRelevant = rollback != null
+                && loaded.objects().entrySet().stream()
+                        .anyMatch(object -> object.getValue().changed() >= rollback.number()
+                                && object.getKey().matches("(hosts|pools|files)/.*"));
+        return isRelevant ? rollback : null;
     }
 
     @Override
     public Change prepareOverlay(Configuration next, ProxySnapshot snapshot) {
-        return change(next, revision, candidate, /* restores= */ null);
+        return change(next, revision, candidate, /* rollback= */ null);
     }
 
-    private Change change(Configuration next, long number, @Nullable String rollout, @Nullable Long restores) {
+    private Change change(Configuration next, long number, @Nullable String rollout, @Nullable Rollback rollback) {
         boolean hasCache = next.hosts().stream()
                 .flatMap(host -> host.routes().stream())
                 .anyMatch(route -> route.filter(CachePolicy.class).isPresent());
         if (hasCache || opened != null) {
-            return new CacheChange(open(), next, hasCache, new Version(number, rollout, restores));
+            return new CacheChange(open(), next, hasCache, new Version(number, rollout, rollback));
         }
         return () -> committed(number, rollout);
     }

@@ -1,5 +1,6 @@
 package io.headgate.cache.purge;
 
+import io.headgate.fleet.config.ConfigRevision.Rollback;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -22,12 +23,12 @@ public final class RollbackPurges {
      * A configuration that the node is about to serve.
      *
      * @param candidate the id of the rollout whose candidate it includes; null for none
-     * @param restores the earlier revision that it rolls back to; null unless it does
+     * @param rollback the latest rollback that it includes; null for none
      */
     public record Version(
             long revision,
             @Nullable String candidate,
-            @Nullable Long restores) {}
+            @Nullable Rollback rollback) {}
 
     private final PurgeJournal journal;
 
@@ -53,7 +54,7 @@ public final class RollbackPurges {
         if (active != null && active.candidate() != null) {
             acceptedSequence = journal.candidateSequence();
             journal.endCandidate();
-            active = new Version(active.revision(), /* candidate= */ null, /* restores= */ null);
+            active = new Version(active.revision(), /* candidate= */ null, /* rollback= */ null);
         }
     }
 
@@ -118,14 +119,14 @@ public final class RollbackPurges {
     }
 
     private void purgeUndoneRevisions(Version next) {
-        Long restored = next.restores();
-        if (restored == null || !isNewRevision(next) || next.revision() == inheritedRevision) {
+        Rollback rollback = next.rollback();
+        if (rollback == null || (active != null && active.revision() >= rollback.number())) {
             return;
         }
-        if (restored < inheritedRevision) {
+        if (rollback.undoes(inheritedRevision)) {
             journal.purge(List.of(new Purge.Since(0)));
-        } else if (active != null && active.revision() > restored) {
-            Map.Entry<Long, Long> firstUndone = firstSequences.higherEntry(restored);
+        } else if (active != null && rollback.undoes(active.revision())) {
+            Map.Entry<Long, Long> firstUndone = firstSequences.higherEntry(rollback.restored());
             journal.purge(List.of(new Purge.Since(firstUndone == null ? 0 : firstUndone.getValue())));
         }
     }

@@ -319,6 +319,10 @@ class DiskTierTest {
             assertThat(disk.tier.stats().entries()).isZero();
             assertThat(disk.problems).singleElement().asString().contains("almost full", "52MiB");
 
+            disk.free = () -> 60 << 20;
+            saveMany(disk, "k", 10);
+            assertThat(disk.tier.stats().problem()).contains("almost full");
+
             disk.free = () -> SteppedTier.VOLUME;
             saveMany(disk, "k", 10);
             assertThat(disk.tier.stats().entries()).isEqualTo(10);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.headgate.base.PrivateFiles;
 import io.headgate.cache.purge.MemoryJournalStorage.Disk;
 import io.headgate.cache.purge.RollbackPurges.Version;
+import io.headgate.fleet.config.ConfigRevision.Rollback;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -155,8 +156,8 @@ class PurgeJournalTest {
         final RollbackPurges rollbacks = new RollbackPurges(journal);
         long duringSwap;
 
-        long serve(long revision, @Nullable String candidate, @Nullable Long restores) {
-            var version = new Version(revision, candidate, restores);
+        long serve(long revision, @Nullable String candidate, @Nullable Rollback rollback) {
+            var version = new Version(revision, candidate, rollback);
             rollbacks.beforeSwap(version);
             duringSwap = journal.log().sequence();
             rollbacks.afterSwap(version);
@@ -224,18 +225,18 @@ class PurgeJournalTest {
         long bad = node.serve(6, null, null);
         long later = node.serve(7, null, null);
 
-        long restored = node.serve(8, null, 5L);
+        long restored = node.serve(8, null, new Rollback(8, 5));
         assertThat(node.valid(good, candidate, bad, later, node.duringSwap, restored))
                 .containsExactly(good, restored);
-        node.serve(8, null, 5L);
+        node.serve(8, null, new Rollback(8, 5));
         assertThat(node.valid(restored)).containsExactly(restored);
 
-        node.serve(9, null, 2L);
+        node.serve(9, null, new Rollback(9, 2));
         assertThat(node.valid(good, restored)).isEmpty();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"6 7", "5 6 7", "5 7", "7"})
+    @ValueSource(strings = {"6 7", "5 6 7", "5 7", "7", "6 8", "8"})
     void aRollbackPurgesWhatAnEarlierProcessHasFetchedWhicheverRevisionsTheNextOneLoads(String revisions) {
         var first = new ChangingNode();
         first.serve(5, null, null);
@@ -245,12 +246,13 @@ class PurgeJournalTest {
         long restored = 0;
         for (String revision : revisions.split(" ", -1)) {
             assertThat(second.valid(bad)).containsExactly(bad);
-            restored = second.serve(Long.parseLong(revision), null, revision.equals("7") ? Long.valueOf(5) : null);
+            long number = Long.parseLong(revision);
+            restored = second.serve(number, null, number >= 7 ? new Rollback(7, 5) : null);
         }
         assertThat(second.valid(bad, restored)).containsExactly(restored);
 
         var third = new ChangingNode();
-        third.serve(7, null, 5L);
+        third.serve(8, null, new Rollback(7, 5));
         assertThat(third.valid(bad, restored)).containsExactly(restored);
     }
 
