@@ -12,8 +12,8 @@ import java.io.IOException;
 record NginxCache() implements CacheSubject {
     private static final int OPEN_FILES = 12_000;
 
-    /** A MiB of the zone holds 8,000 keys, so that the zone has room for twice as many of the smallest files as fit. */
-    private static final int CACHE_MIB_PER_ZONE_MIB = 16;
+    /** A MiB of the zone holds 8,000 keys. It needs room for all URLs of a load, because the manager evicts late. */
+    private static final int CACHE_MIB_PER_ZONE_MIB = 2;
 
     @Override
     public ServerLaunch configure(Settings settings) throws IOException {
