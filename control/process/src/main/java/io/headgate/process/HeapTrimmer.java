@@ -4,10 +4,11 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Starts a concurrent G1 cycle when the heap has grown, so that the JVM shrinks it to fit the live data again. Confined
- * to its own thread.
+ * Starts a collection when the heap has grown, so that the JVM shrinks it to fit the live data again. Confined to one
+ * thread.
  *
  * <p>G1 grows the heap whenever young collections are frequent, but shrinks it only in a concurrent cycle. A load that
  * promotes nothing, such as cached reads, never causes a cycle, and {@code G1PeriodicGCInterval} applies only to an
@@ -21,7 +22,7 @@ public final class HeapTrimmer {
 
     private final LongSupplier heapBytes;
     private final Runnable cycle;
-    /** The smallest committed size since the last cycle that this class started. */
+    /** The smallest size since the last cycle that this class started. */
     private long baseBytes;
 
     HeapTrimmer(LongSupplier heapBytes, Runnable cycle) {
@@ -34,6 +35,18 @@ public final class HeapTrimmer {
     public static void start() {
         var trimmer = new HeapTrimmer(Runtime.getRuntime()::totalMemory, System::gc);
         Thread.ofPlatform().name("heap-trimmer").daemon().start(trimmer::run);
+    }
+
+    /**
+     * Returns a trimmer for a component that discards old objects, or null unless the JVM runs the serial collector.
+     * That one lets the heap grow to its maximum before it collects them. Its cycle stops all threads.
+     */
+    public static @Nullable HeapTrimmer forSerialCollector() {
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getName().equals("Tenured Gen"))
+                .map(pool -> new HeapTrimmer(() -> pool.getUsage().getUsed(), System::gc))
+                .findAny()
+                .orElse(null);
     }
 
     private void run() {
@@ -51,7 +64,8 @@ public final class HeapTrimmer {
         }
     }
 
-    void check() {
+    /** Starts a cycle if the heap has grown enough since the last one. */
+    public void check() {
         long bytes = heapBytes.getAsLong();
         baseBytes = Math.min(baseBytes, bytes);
         if (bytes - baseBytes >= Math.max(MIN_GROWTH_BYTES, baseBytes / GROWTH_DIVISOR)) {

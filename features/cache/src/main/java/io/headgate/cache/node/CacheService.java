@@ -11,6 +11,7 @@ import io.headgate.configuration.cache.CacheConfig;
 import io.headgate.configuration.filter.cache.CachePolicy;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.RouteConfig;
+import io.headgate.process.HeapTrimmer;
 import io.headgate.proxy.filter.HttpFilter;
 import io.headgate.telemetry.NodeEvent;
 import java.nio.file.Path;
@@ -27,6 +28,11 @@ final class CacheService {
     private final NodeContext context;
     private final PurgeLog purges;
     private final ResponseCache cache;
+
+    /** Keeps the metadata of evicted entries from filling the heap; null if the collector does that itself. */
+    private final @Nullable HeapTrimmer trimmer = HeapTrimmer.forSerialCollector();
+
+    private long seenEvictions;
     private final Path directory;
 
     private volatile CacheSizes sizes = CacheSizes.of(CacheConfig.DEFAULT);
@@ -124,6 +130,11 @@ final class CacheService {
 
     synchronized void maintain() {
         cache.maintain();
+        long evicted = cache.stats().evictions();
+        if (trimmer != null && evicted > seenEvictions) {
+            trimmer.check();
+        }
+        seenEvictions = evicted;
         onDisk(DiskTier::maintain);
     }
 
