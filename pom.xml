@@ -95,7 +95,7 @@
     <maven.compiler.proc>none</maven.compiler.proc>
     <maven.compiler.parameters>true</maven.compiler.parameters>
 
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <jackson.version>3.2.3</jackson.version>
     <json-schema.version>3.0.8</json-schema.version>
     <tomcat.version>11.0.29</tomcat.version>
