@@ -98,7 +98,7 @@ class ArchitectureTest {
             nftables          | balance pki                     | ''
             dns               | handover libc                   | javax.crypto io.netty org.slf4j
             proxy             | http preamble handover balance pki libc dns subprocess | javax.net \
-                                                                  javax.security io.netty org.slf4j
+                                                                  javax.security javax.crypto io.netty org.slf4j
             autoscale.forecast | ''                             | ''
             autoscale.recommend | autoscale.forecast            | ''
             sandbox           | telemetry pki preamble dns      | javax.net io.netty

@@ -8,11 +8,8 @@ import io.headgate.proxy.l4.TlsPassthrough;
 import io.headgate.proxy.route.ProxyHeaderPolicy;
 import io.headgate.proxy.route.RouteAction;
 import io.headgate.proxy.route.SocketFile;
-import io.headgate.proxy.stats.ProxyEvent;
-import io.headgate.proxy.stats.TlsRejection;
 import io.headgate.proxy.tls.ClientHelloHandler;
 import io.headgate.proxy.tls.DownstreamTls;
-import io.headgate.proxy.tls.HandshakeFailures;
 import io.headgate.proxy.tls.HandshakePlanner;
 import io.headgate.proxy.tls.ServerTls;
 import io.headgate.proxy.worker.DownstreamConnection;
@@ -117,12 +114,7 @@ final class DownstreamChannelInitializer extends ChannelInitializer<Channel> {
             if (listener.listener().passthrough() != null && channel instanceof EpollSocketChannel socket) {
                 channel.pipeline().addLast(new TlsPassthrough(layer4.apply(worker), listener, socket, client));
             }
-            var planner = new HandshakePlanner(
-                    tls,
-                    () -> listener.listener().serverNames(),
-                    name -> listener.listener().hostTls(name),
-                    worker.managedCertificates(),
-                    local.getAddress());
+            HandshakePlanner planner = listener.planner(tls, worker, local.getAddress());
             var hello = new ClientHelloHandler(planner, listener.headTimeoutNanos() / 1_000_000);
             channel.pipeline()
                     .addLast(hello, new ProtocolChoice(worker, listener, channel, client, proxySource, hello));
@@ -171,23 +163,13 @@ final class DownstreamChannelInitializer extends ChannelInitializer<Channel> {
             if (event instanceof SslCompletionEvent completion && !completion.isSuccess()) {
                 if (!hasFailed) {
                     hasFailed = true;
-                    failed(completion.cause());
+                    listener.handshakeFailed(worker, address.getAddress(), hello.serverName(), completion.cause());
                 }
                 context.close();
             } else if (event instanceof SslHandshakeCompletionEvent) {
                 install(context);
             } else {
                 context.fireUserEventTriggered(event);
-            }
-        }
-
-        private void failed(Throwable cause) {
-            TlsRejection reason = HandshakeFailures.reasonOf(cause);
-            listener.stats().handshakeFailed(reason);
-            String problem = HandshakeFailures.certificateProblem(cause);
-            if (problem != null) {
-                worker.publish(new ProxyEvent.ClientRejected(
-                        listener.listener().name(), address.getAddress(), hello.serverName(), reason, problem));
             }
         }
 

@@ -4,12 +4,15 @@ import io.headgate.base.AddressText;
 import io.headgate.base.ErrorText;
 import io.headgate.handover.BindRetry;
 import io.headgate.handover.InheritedSockets;
+import io.headgate.proxy.http3.Http3Connection;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.l4.Layer4Listeners;
 import io.headgate.proxy.l4.TcpAcceptor;
 import io.headgate.proxy.l4.UdpSocketGroup;
+import io.headgate.proxy.quic.QuicServer;
 import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.route.Listener;
+import io.headgate.proxy.route.QuicListener;
 import io.headgate.proxy.route.SocketFile;
 import io.headgate.proxy.route.TcpListener;
 import io.headgate.proxy.route.UdpListener;
@@ -43,8 +46,10 @@ import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SocketChannel;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the listening sockets of listeners, one or more per worker, by binding them or inheriting them from the
@@ -52,6 +57,7 @@ import java.util.List;
  */
 final class ListenSocketFactory {
     private static final int ACCEPT_BACKLOG = 4096;
+    private static final int QUIC_KEY_BYTES = 32;
 
     private final List<ProxyWorker> workers;
     /** By worker index. */
@@ -64,6 +70,9 @@ final class ListenSocketFactory {
 
     /** The previous process's sockets. An address is bound only if none of these matches it. */
     private InheritedSockets inherited = InheritedSockets.NONE;
+
+    private @Nullable QuicServer quic;
+    private byte @Nullable [] quicKey;
 
     /**
      * @param workers all workers of the proxy; the list is copied
@@ -85,8 +94,30 @@ final class ListenSocketFactory {
         return files;
     }
 
+    /** Returns null until a listener has had HTTP/3. */
+    @Nullable
+    QuicServer quic() {
+        return quic;
+    }
+
+    byte[] quicKey() {
+        if (quicKey == null) {
+            quicKey = new byte[QUIC_KEY_BYTES];
+            new SecureRandom().nextBytes(quicKey);
+        }
+        return quicKey.clone();
+    }
+
+    void useQuicKey(byte[] key) {
+        if (key.length != QUIC_KEY_BYTES || quic != null) {
+            throw new IllegalArgumentException(
+                    "a key of " + key.length + " bytes (expected: " + QUIC_KEY_BYTES + ", before HTTP/3 is served)");
+        }
+        quicKey = key.clone();
+    }
+
     private static InheritedSockets.Kind kind(Listener listener) {
-        return listener instanceof UdpListener ? InheritedSockets.Kind.UDP : InheritedSockets.Kind.TCP;
+        return listener.isUdp() ? InheritedSockets.Kind.UDP : InheritedSockets.Kind.TCP;
     }
 
     /**
@@ -135,10 +166,10 @@ final class ListenSocketFactory {
 
     private static Closeable probe(Listener listener) throws IOException {
         if (!listener.isIpv4Only()) {
-            return listener instanceof UdpListener ? new DatagramSocket(listener.bind()) : probeTcp(listener.bind());
+            return listener.isUdp() ? new DatagramSocket(listener.bind()) : probeTcp(listener.bind());
         }
         // Another socket may have the port on IPv6 addresses.
-        if (listener instanceof UdpListener) {
+        if (listener.isUdp()) {
             DatagramChannel probe = DatagramChannel.open(StandardProtocolFamily.INET);
             try {
                 return probe.bind(listener.bind());
@@ -168,8 +199,9 @@ final class ListenSocketFactory {
 
     private static IOException cannotBind(Listener listener, InetSocketAddress address, Throwable cause) {
         return new IOException(
-                "listeners." + listener.name() + ".bind: "
-                        + AddressText.of(address) + ": " + ErrorText.of(cause)
+                "listeners." + listener.configuredName() + ".bind: "
+                        + AddressText.of(address) + (listener instanceof QuicListener ? " (UDP, for HTTP/3): " : ": ")
+                        + ErrorText.of(cause)
                         + ". Use an address of this machine and a free port.",
                 cause);
     }
@@ -235,6 +267,10 @@ final class ListenSocketFactory {
 
     /** Binds the listener's sockets without accepting, because the workers have not adopted the listener yet. */
     void bind(Listener listener, List<Bound> bound) throws IOException {
+        if (listener instanceof QuicListener quicListener) {
+            bindQuic(quicListener, bound);
+            return;
+        }
         if (!(listener instanceof HttpListener) && !transport.servesLayer4()) {
             throw new IOException("listeners." + listener.name()
                     + ".protocol: tcp and udp listeners need Linux and the epoll transport, but the transport is "
@@ -273,6 +309,39 @@ final class ListenSocketFactory {
             bound.add(new Bound(worker, listener.name(), socket));
             // With port 0 every loop has to share the port that the first one got.
             address = socket.localAddress();
+        }
+    }
+
+    private void bindQuic(QuicListener listener, List<Bound> bound) throws IOException {
+        String prefix = "listeners." + listener.configuredName() + ".http3: ";
+        if (!transport.servesLayer4()) {
+            throw new IOException(
+                    prefix + "HTTP/3 needs Linux and the epoll transport, but the transport is " + transport);
+        }
+        if (quic == null) {
+            try {
+                quic = Http3Connection.newServer(quicKey());
+            } catch (IOException e) {
+                throw new IOException(prefix + ErrorText.of(e), e);
+            }
+        }
+        QuicServer server = quic;
+        List<Integer> descriptors = takeInherited(listener);
+        List<List<Integer>> descriptorsByWorker = InheritedSockets.share(descriptors, workers.size());
+        InetSocketAddress address = listener.bind();
+        for (ProxyWorker worker : workers) {
+            var shared = new QuicListener(listener.configuredName(), address, listener.isIpv4Only());
+            try {
+                ListenSocket socket = server.bind(
+                        worker,
+                        shared,
+                        descriptorsByWorker.get(worker.index()),
+                        /* isPaused= */ !descriptors.isEmpty());
+                bound.add(new Bound(worker, listener.name(), socket));
+                address = socket.localAddress();
+            } catch (IOException e) {
+                throw cannotBind(listener, address, e);
+            }
         }
     }
 
@@ -327,6 +396,8 @@ final class ListenSocketFactory {
                                 .bind(address)));
             case TcpListener tcp -> TcpAcceptor.bind(layer4(worker), tcp.name(), address, ACCEPT_BACKLOG);
             case UdpListener udp -> UdpSocketGroup.bind(layer4(worker), udp.name(), address, udp.isIpv4Only());
+            case QuicListener _ ->
+                throw new IllegalArgumentException(listener + " (expected: to be bound by bindQuic)");
         };
     }
 
@@ -346,6 +417,8 @@ final class ListenSocketFactory {
                 descriptors.forEach(
                         descriptor -> adopted.add(TcpAcceptor.adopt(layer4(worker), tcp.name(), descriptor)));
             case UdpListener udp -> adopted.add(UdpSocketGroup.adopt(layer4(worker), udp.name(), descriptors));
+            case QuicListener _ ->
+                throw new IllegalArgumentException(listener + " (expected: to be bound by bindQuic)");
         }
         return new ListenSocketGroup(List.copyOf(adopted));
     }

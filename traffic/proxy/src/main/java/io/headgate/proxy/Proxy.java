@@ -17,6 +17,7 @@ import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.io.TcpSyscalls;
 import io.headgate.proxy.l4.Layer4Listeners;
 import io.headgate.proxy.l4.UdpSessionHandover;
+import io.headgate.proxy.quic.QuicServer;
 import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.route.Listener;
 import io.headgate.proxy.route.ProxySnapshot;
@@ -193,6 +194,19 @@ public final class Proxy implements AutoCloseable {
         prober.inherit(found);
     }
 
+    /**
+     * Returns the secret of this node's QUIC connection IDs and tokens. The next process needs it to pass packets on to
+     * this one, and to reset the connections that a crash has ended. Other nodes must not have it.
+     */
+    public synchronized byte[] quicKey() {
+        return sockets.quicKey();
+    }
+
+    /** Adopts the {@link #quicKey} of an earlier process. Must precede the first snapshot with HTTP/3. */
+    public synchronized void useQuicKey(byte[] key) {
+        sockets.useQuicKey(key);
+    }
+
     /** Returns the health status of each checked endpoint, for the handover to the next process. */
     public Map<HealthPeers.Endpoint, EndpointHealth> healthStatuses() {
         return prober.statuses();
@@ -214,17 +228,18 @@ public final class Proxy implements AutoCloseable {
      */
     public synchronized void swap(ProxySnapshot next, Duration firstHealthTimeout) throws IOException {
         ProxySnapshot before = snapshot;
-        int listeners = next.listeners().size();
+        List<Listener> ports = ports(next);
+        int listeners = ports.size();
         String shortage = FileDescriptorGuard.shortage(
                 listeners, listeners * (transport.sharesPorts() ? workers.size() : 1), FileDescriptorGuard.allowed());
         if (shortage != null) {
             throw new IOException("listeners: " + shortage);
         }
         Map<String, Listener> old = new HashMap<>();
-        before.listeners().forEach(listener -> old.put(listener.name(), listener));
         List<Listener> opened = new ArrayList<>();
-        List<Listener> closed = new ArrayList<>(before.listeners());
-        for (Listener listener : next.listeners()) {
+        List<Listener> closed = ports(before);
+        closed.forEach(listener -> old.put(listener.name(), listener));
+        for (Listener listener : ports) {
             Listener same = old.get(listener.name());
             if (same != null && same.sharesSocketsWith(listener)) {
                 closed.remove(same);
@@ -270,6 +285,17 @@ public final class Proxy implements AutoCloseable {
             await(socket.worker().loop().submit(() -> socket.worker().open(socket.listener(), socket.socket())));
         }
         snapshot = next;
+    }
+
+    /** Returns a snapshot's listeners, and the UDP side of those with HTTP/3. */
+    private static List<Listener> ports(ProxySnapshot snapshot) {
+        List<Listener> ports = new ArrayList<>(snapshot.listeners());
+        for (Listener listener : snapshot.listeners()) {
+            if (listener instanceof HttpListener http && http.quic() instanceof Listener quic) {
+                ports.add(quic);
+            }
+        }
+        return ports;
     }
 
     /** Waits until the pools have the inherited health statuses, and then for the first checks. */
@@ -528,6 +554,7 @@ public final class Proxy implements AutoCloseable {
         List<UdpSessionHandover> clients = new ArrayList<>();
         // All pause first: a worker that still reads could evict a listed session, whose descriptor is then reused.
         onEachWorker(worker -> layer4(worker).pauseDatagrams());
+        readQuic(false);
         onEachWorker(worker -> layer4(worker).addSessionsTo(clients));
         return List.copyOf(clients);
     }
@@ -543,12 +570,20 @@ public final class Proxy implements AutoCloseable {
         // Least recently active first, regardless of the worker that owned the session.
         left.sort(Comparator.comparingLong(UdpSessionHandover::idleMillis).reversed());
         onEachWorker(worker -> layer4(worker).resumeDatagrams(left));
+        readQuic(true);
         for (UdpSessionHandover client : left) {
             try {
                 new FileDescriptor(client.descriptor()).close();
             } catch (IOException _) {
                 // The descriptor is released even if close fails.
             }
+        }
+    }
+
+    private void readQuic(boolean reads) {
+        QuicServer quic = sockets.quic();
+        if (quic != null) {
+            onEachWorker(worker -> quic.setReading(worker, reads));
         }
     }
 

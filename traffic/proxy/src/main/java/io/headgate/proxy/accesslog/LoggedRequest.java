@@ -83,6 +83,7 @@ public final class LoggedRequest implements LateValues {
     private static final byte[] HTTP_1_0 = ascii(" HTTP/1.0");
     private static final byte[] HTTP_1_1 = ascii(" HTTP/1.1");
     private static final byte[] HTTP_2_0 = ascii(" HTTP/2.0");
+    private static final byte[] HTTP_3_0 = ascii(" HTTP/3.0");
 
     final ByteSink saved = new ByteSink(512);
     /** The start and end in {@link #saved} of each slot; the start is -1 if there is no such text. */
@@ -196,7 +197,12 @@ public final class LoggedRequest implements LateValues {
         int start = saved.length();
         saved.put(request.bytes(), request.methodStart(), request.targetStart());
         putUrl(request.bytes(), request.targetStart(), request.targetEnd());
-        saved.put(protocol.equals("HTTP/2") ? HTTP_2_0 : request.minorVersion() == 0 ? HTTP_1_0 : HTTP_1_1);
+        saved.put(
+                switch (protocol) {
+                    case "HTTP/2" -> HTTP_2_0;
+                    case "HTTP/3" -> HTTP_3_0;
+                    default -> request.minorVersion() == 0 ? HTTP_1_0 : HTTP_1_1;
+                });
         mark(REQUEST_LINE, start);
         byte[][] names = logs().headers;
         for (int i = 0; i < names.length; i++) {

@@ -9,7 +9,8 @@ import io.netty.channel.FileRegion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client side of one {@link Exchange}: an HTTP/1 connection or an HTTP/2 stream. Confined to its event loop.
+ * The client side of one {@link Exchange}: an HTTP/1 connection, or a stream of HTTP/2 or HTTP/3. Confined to its event
+ * loop.
  *
  * <p>The exchange calls, in this order: any number of {@link #informational}, then either {@link #local}, or
  * {@link #head} and, unless that has {@code end} set, any number of {@link #data} and one {@link #end}. {@link #abort}

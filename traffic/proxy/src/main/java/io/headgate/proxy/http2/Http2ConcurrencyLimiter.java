@@ -3,8 +3,8 @@ package io.headgate.proxy.http2;
 import java.util.Arrays;
 
 /**
- * Limits the requests that one HTTP/2 client has in flight, including those that it has cancelled while their endpoint
- * is still working on them. Sans-I/O; confined to one event loop.
+ * Limits the requests that one HTTP/2 or HTTP/3 client has in flight, including those that it has cancelled while their
+ * endpoint is still working on them. Sans-I/O; confined to one event loop.
  *
  * <p>After a reset, the client may open another stream immediately, but most applications continue to process the
  * cancelled request. So a reset stream reserves a slot until its response would normally have arrived. Open streams and
@@ -16,7 +16,7 @@ import java.util.Arrays;
  * estimate, and a faster one has a weight of 1/16. A few hundred fast responses take a new connection from
  * {@link #MAX_LATENCY_NANOS} down to a few milliseconds.
  */
-final class Http2ConcurrencyLimiter {
+public final class Http2ConcurrencyLimiter {
     /** The upper bound of the latency estimate, and its value until the client has had a response. */
     static final long MAX_LATENCY_NANOS = 10_000_000_000L;
 
@@ -34,7 +34,7 @@ final class Http2ConcurrencyLimiter {
      * @param open the number of open streams
      * @param limit the maximum number of concurrent streams
      */
-    boolean admits(int open, int limit, long nowNanos) {
+    public boolean admits(int open, int limit, long nowNanos) {
         if (open >= limit) {
             return false;
         }
@@ -45,7 +45,7 @@ final class Http2ConcurrencyLimiter {
     }
 
     /** Returns whether any reset stream may still have a slot reserved. */
-    boolean hasReservedSlots() {
+    public boolean hasReservedSlots() {
         return reservedSlots > 0;
     }
 
@@ -60,7 +60,7 @@ final class Http2ConcurrencyLimiter {
     }
 
     /** Updates the estimate with the time from a request to its response head. */
-    void recordLatency(long latencyNanos) {
+    public void recordLatency(long latencyNanos) {
         long counted = Math.clamp(latencyNanos, 0, MAX_LATENCY_NANOS);
         estimatedLatencyNanos = counted >= estimatedLatencyNanos
                 ? counted
@@ -68,7 +68,7 @@ final class Http2ConcurrencyLimiter {
     }
 
     /** Reserves a slot for a stream that was opened at {@code startNanos} and reset before its response head. */
-    void abandoned(long startNanos, long nowNanos) {
+    public void abandoned(long startNanos, long nowNanos) {
         long freeNanos = startNanos + estimatedLatencyNanos;
         if (freeNanos - nowNanos <= 0) {
             return;

@@ -166,7 +166,7 @@ public final class Http2DownstreamStream extends Http2Stream implements Downstre
     @Override
     public void informational(ResponseHead head) {
         ByteSink out = block();
-        Http2HeadWriter.response(out, head, HeaderEdits.NONE, null);
+        Http2HeadWriter.HPACK.response(out, head, HeaderEdits.NONE, null);
         connection.sendHeaders(this, out.bytes(), out.length(), /* end= */ false);
         connection.flushSoon();
     }
@@ -176,7 +176,7 @@ public final class Http2DownstreamStream extends Http2Stream implements Downstre
         responseStarted = true;
         parent.concurrencyLimiter().recordLatency(exchange.headLatencyNanos());
         ByteSink out = block();
-        Http2HeadWriter.response(out, head, exchange.responseEdits(), exchange.setCookie());
+        Http2HeadWriter.HPACK.response(out, head, exchange.responseEdits(), exchange.setCookie());
         connection.sendHeaders(this, out.bytes(), out.length(), end && bodyLength == 0);
         if (bodyLength > 0) {
             connection.sendCopy(this, in, bodyFrom, bodyLength, end);
@@ -210,7 +210,7 @@ public final class Http2DownstreamStream extends Http2Stream implements Downstre
         }
         if (trailers != null && trailers.headerCount() > 0) {
             ByteSink out = block();
-            Http2HeadWriter.trailers(out, trailers);
+            Http2HeadWriter.HPACK.trailers(out, trailers);
             block = Arrays.copyOf(out.bytes(), out.length());
         }
         connection.sendEnd(this, block);
@@ -222,7 +222,7 @@ public final class Http2DownstreamStream extends Http2Stream implements Downstre
         responseStarted = true;
         boolean hasBody = !headRequest && response.body().length > 0;
         ByteSink out = block();
-        Http2HeadWriter.local(out, response, exchange.responseEdits());
+        Http2HeadWriter.HPACK.local(out, response, exchange.responseEdits());
         connection.sendHeaders(this, out.bytes(), out.length(), !hasBody);
         if (hasBody) {
             connection.sendData(this, Unpooled.wrappedBuffer(response.body()), /* end= */ true);

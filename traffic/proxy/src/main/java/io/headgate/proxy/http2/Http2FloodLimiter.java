@@ -12,11 +12,11 @@ package io.headgate.proxy.http2;
  * second, a client may cancel every third request at any rate, or all of its requests at 50 per second. Confined to one
  * event loop.
  */
-final class Http2FloodLimiter {
-    static final int REQUEST = 1;
-    static final int DATA = 3;
-    static final int OVERHEAD_FRAME = -1;
-    static final int RESET_STREAM = -3;
+public final class Http2FloodLimiter {
+    public static final int REQUEST = 1;
+    public static final int DATA = 3;
+    public static final int OVERHEAD_FRAME = -1;
+    public static final int RESET_STREAM = -3;
 
     private static final long CAPACITY = 1000;
     private static final long PER_SECOND = 100;
@@ -25,11 +25,11 @@ final class Http2FloodLimiter {
     private long tokens = CAPACITY;
     private long filledAtNanos;
 
-    Http2FloodLimiter(long nowNanos) {
+    public Http2FloodLimiter(long nowNanos) {
         filledAtNanos = nowNanos;
     }
 
-    void add(int amount) {
+    public void add(int amount) {
         tokens = Math.min(CAPACITY, tokens + amount);
     }
 
@@ -37,7 +37,7 @@ final class Http2FloodLimiter {
      * Applies a negative {@code amount}, and returns false if the bucket is overdrawn. Reads the clock only when a
      * refill is needed.
      */
-    boolean take(int amount) {
+    public boolean take(int amount) {
         tokens += amount;
         if (tokens >= 0) {
             return true;

@@ -16,7 +16,17 @@ import org.jspecify.annotations.Nullable;
  * Encodes HTTP/2 header blocks from heads in HTTP/1 form. The counterpart of {@code ResponseHeadWriter} and {@code
  * RequestHeadWriter}.
  */
-final class Http2HeadWriter {
+public record Http2HeadWriter(FieldEncoder encoder) {
+    /** The compression format of header fields. Each method appends to {@code out}. */
+    public interface FieldEncoder {
+        void status(ByteSink out, int status);
+
+        /** Writes a field with its name in lower case. {@code id} is the name's {@link HeaderId}. */
+        void field(ByteSink out, int id, byte[] name, int nameFrom, int nameTo, byte[] value, int from, int to);
+    }
+
+    static final Http2HeadWriter HPACK = new Http2HeadWriter(new Hpack());
+
     private static final byte[] SET_COOKIE = ByteSink.ascii("set-cookie");
     private static final byte[] CONTENT_TYPE = ByteSink.ascii("content-type");
     private static final byte[] CONTENT_LENGTH = ByteSink.ascii("content-length");
@@ -25,11 +35,9 @@ final class Http2HeadWriter {
     private static final byte[] PROTOCOL = ByteSink.ascii(":protocol");
     private static final byte[] WEBSOCKET = ByteSink.ascii("websocket");
 
-    private Http2HeadWriter() {}
-
     /** Encodes a response head. {@code setCookie} is the value of a {@code Set-Cookie} header to add, or null. */
-    static void response(ByteSink out, ResponseHead head, HeaderEdits edits, @Nullable ByteSink setCookie) {
-        status(out, head.status());
+    public void response(ByteSink out, ResponseHead head, HeaderEdits edits, @Nullable ByteSink setCookie) {
+        encoder.status(out, head.status());
         byte[] in = head.bytes();
         boolean dropsAny = edits.dropsAny();
         for (int i = 0; i < head.headerCount(); i++) {
@@ -38,21 +46,29 @@ final class Http2HeadWriter {
             if (!head.hopByHop(i)
                     && !connectionSpecific(head.headerId(i))
                     && !(dropsAny && edits.drops(in, nameFrom, nameTo))) {
-                field(out, head.headerId(i), in, nameFrom, nameTo, in, head.valueStart(i), head.valueEnd(i));
+                encoder.field(out, head.headerId(i), in, nameFrom, nameTo, in, head.valueStart(i), head.valueEnd(i));
             }
         }
         if (head.status() >= 200 && head.find(HeaderId.DATE) < 0) {
             date(out, edits);
         }
         if (setCookie != null) {
-            field(out, HeaderId.SET_COOKIE, SET_COOKIE, 0, SET_COOKIE.length, setCookie.bytes(), 0, setCookie.length());
+            encoder.field(
+                    out,
+                    HeaderId.SET_COOKIE,
+                    SET_COOKIE,
+                    0,
+                    SET_COOKIE.length,
+                    setCookie.bytes(),
+                    0,
+                    setCookie.length());
         }
         lines(out, edits.appended(), 0, edits.appended().length);
     }
 
     /** Encodes the head of a local response. */
-    static void local(ByteSink out, LocalResponse response, HeaderEdits edits) {
-        status(out, response.status());
+    public void local(ByteSink out, LocalResponse response, HeaderEdits edits) {
+        encoder.status(out, response.status());
         date(out, edits);
         lines(out, response.headerLines(), 0, response.headerLines().length);
         int length = response.body().length;
@@ -70,7 +86,7 @@ final class Http2HeadWriter {
     }
 
     /** Adds {@code Date} unless the route sets or removes it, as for HTTP/1. */
-    private static void date(ByteSink out, HeaderEdits edits) {
+    private void date(ByteSink out, HeaderEdits edits) {
         if (!edits.dropsAny() || !edits.drops(DATE, 0, DATE.length)) {
             field(out, HeaderId.DATE, DATE, HttpDate.now());
         }
@@ -81,13 +97,13 @@ final class Http2HeadWriter {
      *
      * @param head the whole head, its empty line included, in {@code [0..length)}
      */
-    static void request(ByteSink out, byte[] head, int length, boolean https) {
+    void request(ByteSink out, byte[] head, int length, boolean https) {
         method(out, head, indexOf(head, 0, (byte) ' '));
         lines(out, head, target(out, head, https), length);
     }
 
     /** Encodes a WebSocket handshake as an extended CONNECT (RFC 8441, section 5). */
-    static void webSocketRequest(ByteSink out, byte[] head, boolean https) {
+    void webSocketRequest(ByteSink out, byte[] head, boolean https) {
         method(out, CONNECT, CONNECT.length);
         field(out, HeaderId.OTHER, PROTOCOL, WEBSOCKET);
         for (int line = target(out, head, https); head[line] != '\r'; ) {
@@ -119,13 +135,13 @@ final class Http2HeadWriter {
         return headersStart;
     }
 
-    static void trailers(ByteSink out, Trailers trailers) {
+    public void trailers(ByteSink out, Trailers trailers) {
         for (int i = 0; i < trailers.headerCount(); i++) {
             if (connectionSpecific(trailers.headerId(i))) {
                 continue;
             }
             byte[] in = trailers.bytes();
-            field(
+            encoder.field(
                     out,
                     trailers.headerId(i),
                     in,
@@ -154,14 +170,14 @@ final class Http2HeadWriter {
     }
 
     /** Encodes lines of the form {@code name: value CRLF}, except for {@code Host} and connection-specific headers. */
-    private static void lines(ByteSink out, byte[] in, int from, int to) {
+    private void lines(ByteSink out, byte[] in, int from, int to) {
         for (int line = from; line < to && in[line] != '\r'; ) {
             int colon = indexOf(in, line, (byte) ':');
             int end = indexOf(in, colon, (byte) '\r');
             int id = HeaderId.of(in, line, colon);
             if (id != HeaderId.HOST && !connectionSpecific(id)) {
                 int value = valueStart(in, colon, end);
-                field(out, id, in, line, colon, in, value, valueEnd(in, value, end));
+                encoder.field(out, id, in, line, colon, in, value, valueEnd(in, value, end));
             }
             line = end + 2;
         }
@@ -203,19 +219,22 @@ final class Http2HeadWriter {
         return at;
     }
 
-    private static void status(ByteSink out, int status) {
-        out.ensure(HpackEncoder.OVERHEAD);
-        out.advance(HpackEncoder.status(out.bytes(), out.length(), status) - out.length());
+    private void field(ByteSink out, int id, byte[] name, byte[] value) {
+        encoder.field(out, id, name, 0, name.length, value, 0, value.length);
     }
 
-    private static void field(ByteSink out, int id, byte[] name, byte[] value) {
-        field(out, id, name, 0, name.length, value, 0, value.length);
-    }
+    private static final class Hpack implements FieldEncoder {
+        @Override
+        public void status(ByteSink out, int status) {
+            out.ensure(HpackEncoder.OVERHEAD);
+            out.advance(HpackEncoder.status(out.bytes(), out.length(), status) - out.length());
+        }
 
-    private static void field(
-            ByteSink out, int id, byte[] name, int nameFrom, int nameTo, byte[] value, int valueFrom, int valueTo) {
-        out.ensure(nameTo - nameFrom + valueTo - valueFrom + HpackEncoder.OVERHEAD);
-        int past = HpackEncoder.field(out.bytes(), out.length(), id, name, nameFrom, nameTo, value, valueFrom, valueTo);
-        out.advance(past - out.length());
+        @Override
+        public void field(ByteSink out, int id, byte[] name, int nameFrom, int nameTo, byte[] value, int from, int to) {
+            out.ensure(nameTo - nameFrom + to - from + HpackEncoder.OVERHEAD);
+            int past = HpackEncoder.field(out.bytes(), out.length(), id, name, nameFrom, nameTo, value, from, to);
+            out.advance(past - out.length());
+        }
     }
 }

@@ -71,9 +71,9 @@ public final class Http2UpstreamStream extends Http2Stream implements UpstreamSt
         ByteSink out = parent.worker().headSink();
         connection.beginBlock(out);
         if (webSocket == null) {
-            Http2HeadWriter.request(out, bytes, length, parent.https());
+            Http2HeadWriter.HPACK.request(out, bytes, length, parent.https());
         } else {
-            Http2HeadWriter.webSocketRequest(out, bytes, parent.https());
+            Http2HeadWriter.HPACK.webSocketRequest(out, bytes, parent.https());
         }
         connection.sendHeaders(this, out.bytes(), out.length(), end && webSocket == null);
     }
@@ -89,7 +89,7 @@ public final class Http2UpstreamStream extends Http2Stream implements UpstreamSt
         if (trailers != null && trailers.headerCount() > 0) {
             ByteSink out = parent.worker().headSink();
             connection.beginBlock(out);
-            Http2HeadWriter.trailers(out, trailers);
+            Http2HeadWriter.HPACK.trailers(out, trailers);
             block = Arrays.copyOf(out.bytes(), out.length());
         }
         connection.sendEnd(this, block);

@@ -27,26 +27,26 @@ public final class KernelDropMonitor extends TimerWheel.Timer {
     /** The kernel's 32-bit counter at the last poll. */
     private int reported;
 
-    KernelDropMonitor(Socket socket, TimerWheel wheel, LongConsumer report) {
+    public KernelDropMonitor(Socket socket, TimerWheel wheel, LongConsumer report) {
         this.socket = socket;
         this.wheel = wheel;
         this.report = report;
     }
 
     /** Ignores the drops so far, for a socket that was inherited from another process. */
-    void skipPast() {
+    public void skipPast() {
         reported = read();
     }
 
     /** Schedules a poll unless one is due. Call it after reading from the socket. */
-    void pollSoon(long nowNanos) {
+    public void pollSoon(long nowNanos) {
         if (!armed()) {
             wheel.arm(this, nowNanos + POLL_DELAY_NANOS);
         }
     }
 
     /** Runs a scheduled poll now. Call it before closing the socket. */
-    void finish() {
+    public void finish() {
         if (armed()) {
             wheel.remove(this);
             poll();

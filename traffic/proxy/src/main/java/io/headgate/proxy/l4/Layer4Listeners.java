@@ -4,6 +4,7 @@ import io.headgate.proxy.io.TcpSyscalls;
 import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.route.Listener;
 import io.headgate.proxy.route.ProxySnapshot;
+import io.headgate.proxy.route.QuicListener;
 import io.headgate.proxy.route.TcpListener;
 import io.headgate.proxy.route.UdpListener;
 import io.headgate.proxy.worker.ProxyWorker;
@@ -42,6 +43,7 @@ public final class Layer4Listeners {
             switch (listener) {
                 case TcpListener configured -> nextTcp.put(listener.name(), adopt(configured));
                 case UdpListener configured -> nextUdp.put(listener.name(), adopt(configured));
+                case QuicListener _ -> {}
                 case HttpListener http -> {
                     if (http.passthrough() != null) {
                         nextPassthrough.add(adopt(http.passthrough()));

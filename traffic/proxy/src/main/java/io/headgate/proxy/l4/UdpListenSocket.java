@@ -10,8 +10,6 @@ import io.netty.channel.IoEvent;
 import io.netty.channel.IoRegistration;
 import io.netty.channel.epoll.EpollIoHandle;
 import io.netty.channel.epoll.EpollIoOps;
-import io.netty.channel.epoll.LinuxSocket;
-import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.unix.FileDescriptor;
 import io.netty.channel.unix.Socket;
 import java.io.IOException;
@@ -25,12 +23,6 @@ import org.jspecify.annotations.Nullable;
  * on any thread; then confined to one event loop.
  */
 final class UdpListenSocket implements EpollIoHandle {
-    /** The size of the buffer that a batch is received into. The pages behind short datagrams are never touched. */
-    private static final int BATCH_BYTES = UdpMessageBatch.SIZE * IoTransport.MAX_DATAGRAM_BYTES;
-
-    /** Holds datagrams while the loop is busy. The kernel caps it at {@code net.core.rmem_max}. */
-    static final int RECEIVE_BUFFER_BYTES = 4 << 20;
-
     /** After this many batches the loop serves its other sockets. */
     private static final int BATCHES_PER_ITERATION = 4;
 
@@ -73,29 +65,12 @@ final class UdpListenSocket implements EpollIoHandle {
 
     /** Binds a socket that shares its port with the other workers. */
     static UdpListenSocket bind(ProxyWorker worker, InetSocketAddress address, boolean isIpv4Only) throws IOException {
-        LinuxSocket socket =
-                isIpv4Only ? LinuxSocket.newSocketDgram(SocketProtocolFamily.INET) : LinuxSocket.newSocketDgram();
-        try {
-            socket.setReuseAddress(true);
-            socket.setReusePort(true);
-            socket.setReceiveBufferSize(RECEIVE_BUFFER_BYTES);
-            if (address.getAddress().isAnyLocalAddress()) {
-                UdpMessageBatch.reportLocalAddresses(socket);
-            }
-            socket.bind(address);
-            return new UdpListenSocket(worker, socket);
-        } catch (IOException | RuntimeException e) {
-            socket.close();
-            throw e;
-        }
+        return new UdpListenSocket(worker, UdpSockets.bind(address, isIpv4Only));
     }
 
     /** Takes over a socket that another process has bound. */
     static UdpListenSocket adopt(ProxyWorker worker, int descriptor) throws IOException {
-        var adopted = new UdpListenSocket(worker, new Socket(descriptor));
-        if (adopted.local.getAddress().isAnyLocalAddress()) {
-            UdpMessageBatch.reportLocalAddresses(adopted.socket);
-        }
+        var adopted = new UdpListenSocket(worker, UdpSockets.adopt(descriptor));
         adopted.kernelDrops.skipPast();
         return adopted;
     }
@@ -164,7 +139,7 @@ final class UdpListenSocket implements EpollIoHandle {
         if (to == null || !isReading || !socket.isOpen()) {
             return;
         }
-        ByteBuf payloads = worker.datagramBuffer(BATCH_BYTES);
+        ByteBuf payloads = worker.datagramBuffer(UdpSockets.BATCH_BYTES);
         int count = UdpMessageBatch.SIZE;
         for (int batch = 0; batch < maxBatches && count == UdpMessageBatch.SIZE; batch++) {
             count = incoming.receive(socket.intValue(), payloads.memoryAddress(), IoTransport.MAX_DATAGRAM_BYTES);

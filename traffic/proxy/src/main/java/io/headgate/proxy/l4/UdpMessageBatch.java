@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A reply must leave from the address that the request was sent to (RFC 1122, section 4.1.3.5). On a wildcard socket
  * that takes the control messages {@code IP_PKTINFO} and {@code IPV6_PKTINFO}, which Netty and the JDK do not support.
  */
-final class UdpMessageBatch {
+public final class UdpMessageBatch {
     /** The maximum number of datagrams per system call. */
-    static final int SIZE = 16;
+    public static final int SIZE = 16;
 
     private static final int AF_INET = 2;
     private static final int AF_INET6 = 10;
@@ -41,6 +41,8 @@ final class UdpMessageBatch {
     private static final int IPPROTO_IPV6 = 41;
     private static final int IPV6_RECVPKTINFO = 49;
     private static final int IPV6_PKTINFO = 50;
+    private static final int IPPROTO_UDP = 17;
+    private static final int UDP_SEGMENT = 103;
     private static final int MSG_DONTWAIT = 0x40;
 
     // struct mmsghdr
@@ -91,7 +93,7 @@ final class UdpMessageBatch {
     private final MemorySegment names = arena.allocate(SIZE * NAME_BYTES, Long.BYTES);
     private final MemorySegment controls = arena.allocate(SIZE * CONTROL_BYTES, Long.BYTES);
 
-    UdpMessageBatch() {
+    public UdpMessageBatch() {
         for (long i = 0; i < SIZE; i++) {
             long header = i * HEADER_BYTES;
             headers.set(JAVA_LONG, header + MSG_NAME, names.address() + i * NAME_BYTES);
@@ -102,7 +104,7 @@ final class UdpMessageBatch {
     }
 
     /** Makes the kernel report the {@link #localAddress} of each datagram that {@code socket} receives. */
-    static void reportLocalAddresses(Socket socket) throws IOException {
+    public static void reportLocalAddresses(Socket socket) throws IOException {
         socket.setIntOpt(IPPROTO_IP, IP_PKTINFO, 1);
         if (socket.getIntOpt(SOL_SOCKET, SO_DOMAIN) == AF_INET6) {
             socket.setIntOpt(IPPROTO_IPV6, IPV6_RECVPKTINFO, 1);
@@ -117,7 +119,7 @@ final class UdpMessageBatch {
      * @param payloads the memory address of {@link #SIZE} consecutive slots of {@code slotBytes} each
      * @return the number of datagrams, or the negated errno
      */
-    int receive(int descriptor, long payloads, int slotBytes) {
+    public int receive(int descriptor, long payloads, int slotBytes) {
         for (int i = 0; i < SIZE; i++) {
             prepare(i, payloads + (long) i * slotBytes, slotBytes, CONTROL_BYTES);
         }
@@ -140,12 +142,12 @@ final class UdpMessageBatch {
     }
 
     /** Returns the length of a received datagram. */
-    int length(long index) {
+    public int length(long index) {
         return headers.get(JAVA_INT, index * HEADER_BYTES + MSG_LEN);
     }
 
     /** Returns the sender of a received datagram. */
-    InetSocketAddress sender(long index) {
+    public InetSocketAddress sender(long index) {
         long name = index * NAME_BYTES;
         InetAddress address = names.get(JAVA_SHORT, name) == AF_INET
                 ? address(names, name + SIN_ADDR, V4_BYTES, 0)
@@ -154,8 +156,7 @@ final class UdpMessageBatch {
     }
 
     /** Returns the source address for replies to a received datagram, or null if the kernel is to choose it. */
-    @Nullable
-    InetAddress localAddress(long index) {
+    public @Nullable InetAddress localAddress(long index) {
         long at = index * CONTROL_BYTES;
         long end = at + headers.get(JAVA_LONG, index * HEADER_BYTES + MSG_CONTROLLEN);
         InetAddress local = null;
@@ -198,7 +199,7 @@ final class UdpMessageBatch {
      * @param payload a memory address that stays valid until then
      * @param from the source address, or null if the kernel is to choose it
      */
-    void put(long index, long payload, int length, InetSocketAddress to, @Nullable InetAddress from) {
+    public void put(long index, long payload, int length, InetSocketAddress to, @Nullable InetAddress from) {
         // A dual-stack socket accepts sockaddr_in too.
         long name = index * NAME_BYTES;
         names.set(JAVA_LONG, name, 0);
@@ -212,6 +213,25 @@ final class UdpMessageBatch {
             copy(to.getAddress(), names, name + SIN_ADDR);
         }
         prepare(index, payload, length, from == null ? 0 : putSource(index * CONTROL_BYTES, from));
+    }
+
+    /** Returns whether the kernel can split a message into datagrams, which Linux does since 4.18. */
+    public static boolean supportsSegments(Socket socket) {
+        try {
+            var _ = socket.getIntOpt(IPPROTO_UDP, UDP_SEGMENT);
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /** Makes the kernel split a message that has been {@link #put} into datagrams of this size, and a shorter last. */
+    public void segment(long index, int segmentBytes) {
+        long used = aligned(headers.get(JAVA_LONG, index * HEADER_BYTES + MSG_CONTROLLEN));
+        long at = index * CONTROL_BYTES + used;
+        putControlHeader(at, CMSG_DATA + Short.BYTES, IPPROTO_UDP, UDP_SEGMENT);
+        controls.set(JAVA_SHORT, at + CMSG_DATA, (short) segmentBytes);
+        headers.set(JAVA_LONG, index * HEADER_BYTES + MSG_CONTROLLEN, used + aligned(CMSG_DATA + Short.BYTES));
     }
 
     /** Writes the control message that selects a source address, and returns its length. */
@@ -244,7 +264,7 @@ final class UdpMessageBatch {
      *
      * @return the number that the kernel accepted, or the negated errno if it rejected the first
      */
-    int send(int descriptor, int count) {
+    public int send(int descriptor, int count) {
         try {
             return result((int) SENDMMSG.invokeExact(callState, descriptor, headers.address(), count, MSG_DONTWAIT));
         } catch (Throwable e) {

@@ -371,8 +371,8 @@ final class UdpSession implements EpollIoHandle, UdpEvictionQueue.Session, Conne
     /** The default buffers hold about 250 datagrams, fewer than a forwarding resolver may have in flight. */
     private void enlargeBuffers() {
         try {
-            socket.setReceiveBufferSize(UdpListenSocket.RECEIVE_BUFFER_BYTES);
-            socket.setSendBufferSize(UdpListenSocket.RECEIVE_BUFFER_BYTES);
+            socket.setReceiveBufferSize(UdpSockets.RECEIVE_BUFFER_BYTES);
+            socket.setSendBufferSize(UdpSockets.RECEIVE_BUFFER_BYTES);
         } catch (IOException e) {
             worker.connectionError(e);
         }

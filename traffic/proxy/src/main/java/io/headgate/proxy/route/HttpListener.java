@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param headLimits the size limits of a request head
  * @param maxConnections the limit of concurrent connections across all workers, {@code 1..}; more are closed on accept
  * @param http2Streams the limit of concurrent streams on one HTTP/2 connection, {@code 1..}; 0 disables HTTP/2
+ * @param http3Streams the same for HTTP/3, which needs {@code tls} and an IP address
  * @param timeouts see {@link Timeouts}
  * @param trusted peers whose {@code X-Forwarded-*}, {@code Forwarded} and {@code X-Request-Id} are accepted
  * @param proxyProtocol the peers that begin with a PROXY header
@@ -45,6 +46,7 @@ public record HttpListener(
         HeadLimits headLimits,
         int maxConnections,
         int http2Streams,
+        int http3Streams,
         Timeouts timeouts,
         CidrSet trusted,
         ProxyHeaderPolicy proxyProtocol,
@@ -67,6 +69,10 @@ public record HttpListener(
         }
         if (http2Streams < 0) {
             throw new IllegalArgumentException("http2Streams: " + http2Streams + " (expected: 0..)");
+        }
+        if (http3Streams < 0 || (http3Streams > 0 && (tls == null || socketFile != null))) {
+            throw new IllegalArgumentException(
+                    "http3Streams: " + http3Streams + " (expected: 0, or more with TLS on an IP address)");
         }
     }
 
@@ -92,6 +98,7 @@ public record HttpListener(
                 headLimits,
                 maxConnections,
                 http2Streams,
+                /* http3Streams= */ 0,
                 timeouts,
                 trusted,
                 proxyProtocol ? ProxyHeaderPolicy.listed(trusted) : ProxyHeaderPolicy.OFF,
@@ -108,6 +115,11 @@ public record HttpListener(
     public LocalResponse withErrorPage(LocalResponse response) {
         RouteAction.Respond page = errorPages.isEmpty() ? null : errorPages.get(response.status());
         return page == null ? response : response.withBody(page.contentType(), page.body());
+    }
+
+    /** Returns the UDP side of this listener, or null without HTTP/3. */
+    public @Nullable QuicListener quic() {
+        return http3Streams == 0 ? null : new QuicListener(name, bind, isIpv4Only);
     }
 
     /** Returns the origin for the requests of one connection. */

@@ -10,9 +10,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The compiled configuration of one address that accepts clients. Immutable; shared by all workers. */
-public sealed interface Listener permits HttpListener, TcpListener, UdpListener {
+public sealed interface Listener permits HttpListener, QuicListener, TcpListener, UdpListener {
     /** Returns the configured name, which is unique in a {@link ProxySnapshot}. */
     String name();
+
+    /** Returns the name under which the configuration has this listener. */
+    default String configuredName() {
+        return name();
+    }
+
+    default boolean isUdp() {
+        return this instanceof UdpListener || this instanceof QuicListener;
+    }
 
     /** Returns the bind address. A listener whose address, name or kind changes gets new sockets. */
     InetSocketAddress bind();
@@ -53,7 +62,7 @@ public sealed interface Listener permits HttpListener, TcpListener, UdpListener 
                 && other.socketFile() == null
                 && bind().getPort() != 0
                 && bind().getPort() == other.bind().getPort()
-                && this instanceof UdpListener == other instanceof UdpListener;
+                && isUdp() == other.isUdp();
     }
 
     /** Returns whether a socket with this {@link #socketAddress} accepts clients on {@code address}. */

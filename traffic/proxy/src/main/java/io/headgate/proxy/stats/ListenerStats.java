@@ -21,6 +21,22 @@ public final class ListenerStats {
     public long unrouted;
 
     public long http2Failures;
+
+    /** The part of {@link #accepted} that used QUIC. */
+    public long http3Connections;
+
+    /** The part of {@link #requests} that used HTTP/3. */
+    public long http3Requests;
+
+    /** HTTP/3 connections that were closed for a protocol error or a flood. */
+    public long http3Failures;
+
+    /** Retry packets, which make a QUIC client prove its address. */
+    public long quicRetries;
+
+    /** QUIC connections that have moved to another validated address or port. */
+    public long quicMigrations;
+
     public long received;
     public long sent;
     public long spliced;
@@ -71,6 +87,11 @@ public final class ListenerStats {
         total.undecided += undecided;
         total.unrouted += unrouted;
         total.http2Failures += http2Failures;
+        total.http3Connections += http3Connections;
+        total.http3Requests += http3Requests;
+        total.http3Failures += http3Failures;
+        total.quicRetries += quicRetries;
+        total.quicMigrations += quicMigrations;
         total.received += received;
         total.sent += sent;
         total.spliced += spliced;

@@ -59,13 +59,7 @@ public final class ClientHelloHandler extends AbstractSniHandler<HandshakePlanne
 
     /** Returns the outcome of the completed handshake, or null if it was that of an ACME challenge. */
     public @Nullable DownstreamTls established(SSLSession session) {
-        if (served == null) {
-            return null;
-        }
-        ClientAuthPolicy policy = served.clientAuth();
-        return policy == null
-                ? new DownstreamTls(served.scope(), /* negotiated= */ null, List.of()).in(session)
-                : new DownstreamTls(served.scope(), policy.id(), DownstreamTls.peerCertificates(session)).in(session);
+        return served == null ? null : DownstreamTls.of(served, session);
     }
 
     /** Returns the client's SNI name, or null if it has sent none. */

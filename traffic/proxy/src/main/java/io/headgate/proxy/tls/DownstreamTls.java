@@ -34,9 +34,13 @@ public final class DownstreamTls {
         this.presented = presented;
     }
 
-    DownstreamTls in(SSLSession established) {
-        session = established;
-        return this;
+    static DownstreamTls of(HandshakePlanner.Plan.Serve plan, SSLSession established) {
+        ClientAuthPolicy policy = plan.clientAuth();
+        DownstreamTls tls = policy == null
+                ? new DownstreamTls(plan.scope(), /* negotiated= */ null, List.of())
+                : new DownstreamTls(plan.scope(), policy.id(), peerCertificates(established));
+        tls.session = established;
+        return tls;
     }
 
     public @Nullable SSLSession session() {

@@ -38,13 +38,16 @@ public final class HandshakeFailures {
 
     /** Returns the record that rejects a ClientHello. */
     public static byte[] alert(TlsRejection reason) {
-        byte alert = switch (reason) {
+        // A TLS 1.2 record of two bytes: a fatal alert.
+        return new byte[] {21, 3, 3, 0, 2, 2, alertCode(reason)};
+    }
+
+    static byte alertCode(TlsRejection reason) {
+        return switch (reason) {
             case UNRECOGNIZED_NAME -> UNRECOGNIZED_NAME;
             case APPLICATION_PROTOCOL -> NO_APPLICATION_PROTOCOL;
             default -> INTERNAL_ERROR;
         };
-        // A TLS 1.2 record of two bytes: a fatal alert.
-        return new byte[] {21, 3, 3, 0, 2, 2, alert};
     }
 
     public static TlsRejection reasonOf(Throwable failure) {

@@ -28,7 +28,7 @@ final class ServerCertificate {
 
     private boolean isRetired;
 
-    private record Use(TlsParameters parameters, ClientAuthPolicy.@Nullable Id clientAuth) {}
+    private record Use(TlsParameters parameters, ClientAuthPolicy.@Nullable Id clientAuth, boolean isQuic) {}
 
     private record Cached(@Nullable ClientAuthPolicy version, SslContext context) {}
 
@@ -58,15 +58,23 @@ final class ServerCertificate {
     }
 
     /** Returns a context that the caller must release. */
+    SslContext retainContext(TlsParameters parameters, @Nullable ClientAuthPolicy clientAuth) throws SSLException {
+        return retain(
+                new Use(parameters, clientAuth == null ? null : clientAuth.id(), /* isQuic= */ false), clientAuth);
+    }
+
+    /** Returns a context for QUIC, which the garbage collector frees. */
+    SslContext quicContext(TlsParameters parameters, @Nullable ClientAuthPolicy clientAuth) throws SSLException {
+        return retain(new Use(parameters, clientAuth == null ? null : clientAuth.id(), /* isQuic= */ true), clientAuth);
+    }
+
     @SuppressWarnings("ReferenceEquality") // an instance of a policy is one version of it
-    synchronized SslContext retainContext(TlsParameters parameters, @Nullable ClientAuthPolicy clientAuth)
-            throws SSLException {
-        var use = new Use(parameters, clientAuth == null ? null : clientAuth.id());
+    private synchronized SslContext retain(Use use, @Nullable ClientAuthPolicy clientAuth) throws SSLException {
         Cached cached = contexts.get(use);
         if (cached != null && cached.version() == clientAuth) {
             return ReferenceCountUtil.retain(cached.context());
         }
-        SslContext context = create(parameters, clientAuth);
+        SslContext context = create(use, clientAuth);
         if (!isRetired) {
             contexts.put(use, new Cached(clientAuth, ReferenceCountUtil.retain(context)));
         }
@@ -76,12 +84,14 @@ final class ServerCertificate {
         return context;
     }
 
-    private SslContext create(TlsParameters parameters, @Nullable ClientAuthPolicy clientAuth) throws SSLException {
+    private SslContext create(Use use, @Nullable ClientAuthPolicy clientAuth) throws SSLException {
         try {
             if (key == null) {
                 key = source.get();
             }
-            return ServerContexts.create(key, parameters, clientAuth);
+            return use.isQuic()
+                    ? QuicContexts.create(key, use.parameters(), clientAuth)
+                    : ServerContexts.create(key, use.parameters(), clientAuth);
         } catch (RuntimeException e) {
             throw new SSLException("cannot create a TLS context: " + ErrorText.of(e), e);
         }

@@ -73,7 +73,7 @@ final class ServerContexts {
         return context;
     }
 
-    private static KeyManagerFactory factoryOf(CertifiedKey key) {
+    static KeyManagerFactory factoryOf(CertifiedKey key) {
         return new SimpleKeyManagerFactory() {
             @Override
             protected void engineInit(KeyStore store, char[] password) {}
@@ -92,7 +92,7 @@ final class ServerContexts {
      * Also set without a policy: Netty would otherwise read the JDK's trust store for each context, in 10 ms. The JDK
      * would wrap a plain {@code X509TrustManager} in one that rejects chains with Ed25519 signatures.
      */
-    private static final class ClientTrust extends X509ExtendedTrustManager {
+    static class ClientTrust extends X509ExtendedTrustManager {
         private final @Nullable ClientAuthPolicy policy;
 
         ClientTrust(@Nullable ClientAuthPolicy policy) {

@@ -5,6 +5,13 @@ import io.headgate.http.RequestHead;
 import io.headgate.proxy.filter.NodeBudget;
 import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.stats.ListenerStats;
+import io.headgate.proxy.stats.ProxyEvent;
+import io.headgate.proxy.stats.TlsRejection;
+import io.headgate.proxy.tls.HandshakeFailures;
+import io.headgate.proxy.tls.HandshakePlanner;
+import io.headgate.proxy.tls.ServerTls;
+import java.net.InetAddress;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One worker's state for an {@link HttpListener}: the connection limit, timeouts and counters. Confined to
@@ -78,6 +85,22 @@ public final class HttpWorkerListener {
     public void connectionClosed() {
         stats.open--;
         connections.release(1);
+    }
+
+    /** Returns the planner for the TLS handshake of a connection to {@code local}. */
+    public HandshakePlanner planner(ServerTls tls, ProxyWorker worker, InetAddress local) {
+        return new HandshakePlanner(
+                tls, () -> listener.serverNames(), name -> listener.hostTls(name), worker.managedCertificates(), local);
+    }
+
+    /** Counts a failed TLS handshake, and reports it if the client's certificate is the cause. */
+    public void handshakeFailed(ProxyWorker worker, InetAddress client, @Nullable String serverName, Throwable cause) {
+        TlsRejection reason = HandshakeFailures.reasonOf(cause);
+        stats.handshakeFailed(reason);
+        String problem = HandshakeFailures.certificateProblem(cause);
+        if (problem != null) {
+            worker.publish(new ProxyEvent.ClientRejected(listener.name(), client, serverName, reason, problem));
+        }
     }
 
     public long headTimeoutNanos() {

@@ -52,6 +52,7 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.handler.codec.DecoderException;
 import io.netty.util.AttributeKey;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,6 +67,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -598,13 +600,19 @@ public final class ProxyWorker {
 
     /** Reports the handshake RTT of a newly accepted connection, if it is sampled. */
     public void accepted(Channel channel) {
+        if (roundTripObserver != null && channel instanceof EpollSocketChannel socket) {
+            sampleHandshake(channel, socket.remoteAddress().getAddress(), () ->
+                    (int) socket.tcpInfo().rtt());
+        }
+    }
+
+    /** Reports the round trip of a new connection if it is among those that are sampled. */
+    public void sampleHandshake(Channel channel, InetAddress client, IntSupplier roundTripMicros) {
         RoundTripObserver rttObserver = roundTripObserver;
-        if (rttObserver != null
-                && channel instanceof EpollSocketChannel socket
-                && random() % RoundTripObserver.SAMPLED == 0) {
-            int micros = (int) socket.tcpInfo().rtt();
+        if (rttObserver != null && random() % RoundTripObserver.SAMPLED == 0) {
+            int micros = roundTripMicros.getAsInt();
             if (micros > 0) {
-                new HandshakeSample(rttObserver, socket.remoteAddress().getAddress(), micros).hold(channel);
+                new HandshakeSample(rttObserver, client, micros).hold(channel);
             }
         }
     }

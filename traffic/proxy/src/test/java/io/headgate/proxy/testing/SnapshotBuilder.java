@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnapshotBuilder {
     public static final String LISTENER = "web";
+    public static final String QUIC_LISTENER = LISTENER + "/quic";
     public static final String POOL = "pool";
 
     private final List<EndpointSpec> specs = new ArrayList<>();
@@ -73,6 +74,7 @@ public final class SnapshotBuilder {
     private @Nullable ServerTls serverTls;
     private HeadLimits headLimits = HeadLimits.DEFAULT;
     private int maxConnections = 1000;
+    private int http3Streams;
     private HttpListener.Timeouts listenerTimeouts = HttpListener.Timeouts.DEFAULT;
     private CidrSet trusted = CidrSet.NONE;
     private boolean proxyProtocol;
@@ -211,6 +213,12 @@ public final class SnapshotBuilder {
         return this;
     }
 
+    /** Also serves HTTP/3, at the address of {@link #QUIC_LISTENER}. Needs {@link #tls} and the epoll transport. */
+    public SnapshotBuilder http3(int streams) {
+        http3Streams = streams;
+        return this;
+    }
+
     public SnapshotBuilder headLimits(HeadLimits changed) {
         headLimits = changed;
         return this;
@@ -293,6 +301,7 @@ public final class SnapshotBuilder {
                 headLimits,
                 maxConnections,
                 /* http2Streams= */ 100,
+                http3Streams,
                 listenerTimeouts,
                 trusted,
                 proxyProtocol ? ProxyHeaderPolicy.listed(trusted) : ProxyHeaderPolicy.OFF,

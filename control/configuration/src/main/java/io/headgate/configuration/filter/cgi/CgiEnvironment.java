@@ -112,7 +112,8 @@ final class CgiEnvironment {
         variables.put("REQUEST_URI", request.originalTarget());
         variables.put("DOCUMENT_ROOT", documentRoot);
         // CGI's grammar requires a minor version.
-        variables.put("SERVER_PROTOCOL", request.protocol().equals("HTTP/2") ? "HTTP/2.0" : request.protocol());
+        variables.put(
+                "SERVER_PROTOCOL", request.protocol().contains(".") ? request.protocol() : request.protocol() + ".0");
         variables.put("REQUEST_SCHEME", origin.isSecure() ? "https" : "http");
         variables.put("HTTPS", origin.isSecure() ? "on" : "");
         variables.put("REMOTE_ADDR", addressText(request.clientAddress()));

@@ -1,0 +1,277 @@
+package io.headgate.proxy.quic;
+
+import io.headgate.proxy.io.SocketRoundTrip;
+import io.headgate.proxy.io.TimerWheel;
+import io.headgate.proxy.tls.QuicHandshake;
+import io.headgate.proxy.worker.HttpWorkerListener;
+import io.headgate.proxy.worker.ProxyWorker;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.quic.QuicChannel;
+import io.netty.handler.codec.quic.QuicConnectionPathStats;
+import io.netty.handler.codec.quic.QuicPathEvent;
+import io.netty.handler.codec.quic.QuicSslEngine;
+import io.netty.handler.codec.quic.QuicTransportParameters;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
+import java.net.InetSocketAddress;
+import java.nio.channels.ClosedChannelException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** A client's QUIC connection: its handshake, its address, and the moment at which it sends. Confined to one loop. */
+public final class QuicConnection {
+    private final QuicEndpoint endpoint;
+    private final ProxyWorker worker;
+    private final QuicAcceptor.Attempt attempt;
+    private final long route;
+    private final QuicHandshake.Accepted handshake;
+    private final QuicCodec codec;
+    private final Handshaking handshaking = new Handshaking();
+
+    /** Null until the codec has read the first packet. */
+    private @Nullable QuicChannel channel;
+
+    /** Null until the handshake is complete. */
+    private @Nullable QuicApplication application;
+
+    /** The address of the handshake, or the validated one to which the client has moved last. */
+    private InetSocketAddress peer;
+
+    /** The last other address from which a packet has come. */
+    private @Nullable UnvalidatedAddress candidate;
+
+    /** The first error of the handshake. */
+    private @Nullable Throwable failure;
+
+    private int minRoundTripMicros = SocketRoundTrip.UNKNOWN;
+    private boolean isHeld;
+    private boolean isClosed;
+
+    QuicConnection(
+            QuicEndpoint endpoint,
+            QuicAcceptor.Attempt attempt,
+            long route,
+            QuicHandshake.Accepted handshake,
+            QuicCodec codec) {
+        this.endpoint = endpoint;
+        this.attempt = attempt;
+        this.route = route;
+        this.handshake = handshake;
+        this.codec = codec;
+        worker = endpoint.worker();
+        peer = attempt.client;
+    }
+
+    /** @param datagrams those with the ClientHello */
+    void start(byte[] id, List<byte[]> datagrams) {
+        endpoint.opened(route, this);
+        worker.opened(handshaking);
+        worker.wheel().arm(handshaking, System.nanoTime() + listener().headTimeoutNanos());
+        List<byte[]> all = List.copyOf(datagrams);
+        codec.open(this, id, peer, Unpooled.wrappedBuffer(all.getFirst()));
+        if (channel == null) {
+            closed();
+        }
+        all.stream().skip(1).forEach(datagram -> received(peer, Unpooled.wrappedBuffer(datagram)));
+    }
+
+    QuicSslEngine engine() {
+        return handshake.engine();
+    }
+
+    void attach(QuicChannel created) {
+        channel = created;
+        created.attr(SocketRoundTrip.SOURCE).set(this::roundTripMicros);
+        created.pipeline().addLast(new Events());
+        created.closeFuture().addListener(_ -> closed());
+    }
+
+    public ProxyWorker worker() {
+        return worker;
+    }
+
+    public HttpWorkerListener listener() {
+        return attempt.listener;
+    }
+
+    public QuicChannel channel() {
+        return Objects.requireNonNull(channel);
+    }
+
+    public InetSocketAddress peer() {
+        return peer;
+    }
+
+    public InetSocketAddress local() {
+        return codec.local();
+    }
+
+    /** Returns the number of concurrent streams that the client was offered. */
+    public int streamLimit() {
+        return codec.streams();
+    }
+
+    /** Returns the time without packets after which either side ends the connection. */
+    public long idleTimeoutNanos() {
+        QuicTransportParameters parameters = channel().peerTransportParameters();
+        long ofClient = parameters == null ? 0 : TimeUnit.MILLISECONDS.toNanos(parameters.maxIdleTimeout());
+        return ofClient > 0 ? Math.min(ofClient, codec.idleTimeoutNanos()) : codec.idleTimeoutNanos();
+    }
+
+    public boolean isClosed() {
+        return isClosed;
+    }
+
+    /** Returns whether the client has stopped a stream, or has acknowledged all of one that has ended. */
+    public boolean isOver(long streamId) {
+        return QuicheAccess.isOver(channel(), streamId);
+    }
+
+    /** Frees a stream that has been closed, and whose input has ended or been stopped. */
+    public void forget(long streamId) {
+        QuicheAccess.forget(channel(), streamId);
+    }
+
+    void received(InetSocketAddress from, ByteBuf packet) {
+        if (isClosed) {
+            return;
+        }
+        sendSoon();
+        if (from.equals(peer)) {
+            codec.read(peer, packet);
+            return;
+        }
+        if (candidate == null || !candidate.equals(from)) {
+            candidate = new UnvalidatedAddress(from);
+        }
+        candidate.received(packet.readableBytes());
+        codec.read(candidate, packet);
+    }
+
+    /** Collects the connection's output until the end of this iteration of the loop. Call it before each write. */
+    public void sendSoon() {
+        if (!isHeld && !isClosed) {
+            isHeld = true;
+            QuicheAccess.hold(channel());
+            endpoint.sendSoon(this);
+        }
+    }
+
+    void send() {
+        try {
+            if (application != null && !isClosed) {
+                application.beforeSend();
+            }
+            QuicheAccess.release(channel());
+        } finally {
+            isHeld = false;
+        }
+    }
+
+    void drain() {
+        if (application != null) {
+            application.drain();
+        }
+    }
+
+    /** Returns the lowest of the smoothed round trips that it has been asked for. */
+    private int roundTripMicros() {
+        QuicConnectionPathStats path =
+                isClosed ? null : channel().collectPathStats(0).getNow();
+        if (path != null && path.active()) {
+            int micros = Math.clamp(TimeUnit.NANOSECONDS.toMicros(path.rtt()), 1, Integer.MAX_VALUE);
+            minRoundTripMicros = minRoundTripMicros < 0 ? micros : Math.min(minRoundTripMicros, micros);
+            return minRoundTripMicros;
+        }
+        return SocketRoundTrip.UNKNOWN;
+    }
+
+    private void established() {
+        attempt.validated();
+        worker.wheel().remove(handshaking);
+        worker.sampleHandshake(channel(), peer.getAddress(), this::roundTripMicros);
+        application = endpoint.server().applications().start(this, handshake.established());
+        worker.closed(handshaking);
+        if (endpoint.isRetired() || worker.draining() || listener().isRemoved()) {
+            drain();
+        }
+    }
+
+    private void validated(InetSocketAddress address) {
+        if (candidate != null && candidate.equals(address)) {
+            candidate.validated();
+        }
+    }
+
+    private void migrated(InetSocketAddress address) {
+        validated(address);
+        if (application != null && !address.equals(peer)) {
+            peer = address;
+            listener().stats().quicMigrations++;
+            application.migrated(address);
+        }
+    }
+
+    private void closed() {
+        if (isClosed) {
+            return;
+        }
+        isClosed = true;
+        endpoint.closed(route);
+        codec.connectionClosed();
+        attempt.ended();
+        if (application != null) {
+            application.closed();
+            return;
+        }
+        Throwable cause = handshake.causeOf(failure == null ? new ClosedChannelException() : failure);
+        listener().handshakeFailed(worker, peer.getAddress(), handshake.serverName(), cause);
+        worker.wheel().remove(handshaking);
+        worker.closed(handshaking);
+    }
+
+    /** Times the handshake. A drain waits for it too. */
+    private final class Handshaking extends TimerWheel.Timer implements ProxyWorker.Drainable {
+        @Override
+        public void expired(long nowNanos) {
+            failure = failure == null ? new SslHandshakeTimeoutException("the handshake has timed out") : failure;
+            disconnect();
+        }
+
+        @Override
+        public void drain() {}
+
+        @Override
+        public void disconnect() {
+            channel().close();
+        }
+    }
+
+    private final class Events extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelActive(ChannelHandlerContext context) {
+            established();
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            switch (event) {
+                case QuicPathEvent.Validated path -> validated(path.remote());
+                case QuicPathEvent.PeerMigrated path -> migrated(path.remote());
+                default -> context.fireUserEventTriggered(event);
+            }
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            // The library closes the connection after an error that requires it.
+            if (application == null && failure == null) {
+                failure = cause;
+            }
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package io.headgate.proxy.quic;
+
+import static java.lang.invoke.MethodType.methodType;
+
+import io.netty.channel.ChannelHandler;
+import io.netty.handler.codec.quic.QuicChannel;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+
+/**
+ * The members of Netty's QUIC codec that Headgate needs although they are not public. A version of Netty that lacks one
+ * fails this class's initialization, and so every test of HTTP/3.
+ */
+final class QuicheAccess {
+    /** The result of quiche that means "nothing to do". Lower ones are errors. */
+    private static final long DONE = -1;
+
+    private static final MethodHandle HOLD;
+    private static final MethodHandle RELEASE;
+    private static final MethodHandle CAPACITY;
+    private static final MethodHandle FORGET;
+    private static final MethodHandle SET_RESET_TOKEN;
+
+    static {
+        try {
+            MethodHandles.Lookup lookup = MethodHandles.privateLookupIn(QuicChannel.class, MethodHandles.lookup());
+            HOLD = ofChannel(lookup, "markInFireChannelReadCompleteQueue", methodType(boolean.class));
+            RELEASE = ofChannel(lookup, "recvComplete", methodType(void.class));
+            CAPACITY = ofChannel(lookup, "streamCapacity", methodType(long.class, long.class));
+            FORGET = ofChannel(lookup, "streamClosed", methodType(void.class, long.class));
+            Class<?> codec = find(lookup, "QuicheQuicCodec");
+            Class<?> config = find(lookup, "QuicheConfig");
+            MethodHandle address = MethodHandles.filterReturnValue(
+                    MethodHandles.privateLookupIn(codec, lookup).findGetter(codec, "config", config),
+                    lookup.findVirtual(config, "nativeAddress", methodType(long.class)));
+            MethodHandle set = lookup.findStatic(
+                    find(lookup, "Quiche"),
+                    "quiche_config_set_stateless_reset_token",
+                    methodType(void.class, long.class, byte[].class));
+            SET_RESET_TOKEN = MethodHandles.filterArguments(set, 0, address)
+                    .asType(methodType(void.class, ChannelHandler.class, byte[].class));
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("this version of Netty's QUIC codec is not supported", e);
+        }
+    }
+
+    private QuicheAccess() {}
+
+    private static Class<?> find(MethodHandles.Lookup lookup, String name) throws ReflectiveOperationException {
+        return lookup.findClass(QuicChannel.class.getPackageName() + "." + name);
+    }
+
+    private static MethodHandle ofChannel(MethodHandles.Lookup lookup, String name, MethodType type)
+            throws ReflectiveOperationException {
+        return lookup.findVirtual(find(lookup, "QuicheQuicChannel"), name, type)
+                .asType(type.insertParameterTypes(0, QuicChannel.class));
+    }
+
+    /** Initializes this class. */
+    static void link() {}
+
+    /** Keeps a connection from sending a packet for each write, as during a read. {@link #release} must follow. */
+    static void hold(QuicChannel channel) {
+        try {
+            boolean _ = (boolean) HOLD.invokeExact(channel);
+        } catch (Throwable e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Completes a connection's reads, and sends its packets. */
+    static void release(QuicChannel channel) {
+        try {
+            RELEASE.invokeExact(channel);
+        } catch (Throwable e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /**
+     * Returns whether the client has sent STOP_SENDING for a stream, or both sides have ended it and all its data has
+     * been acknowledged. Netty has no event for either.
+     */
+    static boolean isOver(QuicChannel channel, long streamId) {
+        try {
+            return (long) CAPACITY.invokeExact(channel, streamId) < DONE;
+        } catch (Throwable e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Drops a closed stream that was not read to its end. Netty would keep it until the connection closes. */
+    static void forget(QuicChannel channel, long streamId) {
+        try {
+            FORGET.invokeExact(channel, streamId);
+        } catch (Throwable e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Sets the stateless reset token of a codec's next connection. Netty would give all of them the same. */
+    static void setResetToken(ChannelHandler codec, byte[] token) {
+        try {
+            SET_RESET_TOKEN.invokeExact(codec, token);
+        } catch (Throwable e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}
