@@ -81,7 +81,7 @@ final class ListenerCompiler {
                 new HeadLimits(limits.requestLineBytes(), limits.headBytes(), limits.headers()),
                 limits.connections(),
                 config.http2() ? limits.streams() : 0,
-                /* http3Streams= */ 0,
+                config.http3() ? limits.streams() : 0,
                 new HttpListener.Timeouts(timeouts.head(), timeouts.idle(), timeouts.body()),
                 CidrBlock.networks(config.trustedProxies()),
                 config.proxyProtocol(),

@@ -72,6 +72,11 @@ public sealed interface ListenerConfig {
         return this instanceof Tcp tcp && tcp.tls != null ? tcp.tls.issuer : null;
     }
 
+    /** Returns whether the listener serves HTTP/3, and so has its port for UDP as well as for TCP. */
+    default boolean http3() {
+        return false;
+    }
+
     /** Returns the address or the Unix socket as a configuration writes it. */
     default String address() {
         SocketFile file = socketFile();
@@ -133,6 +138,7 @@ public sealed interface ListenerConfig {
      *
      * @param transport clear text or TLS
      * @param http2 whether HTTP/2 is accepted as well as HTTP/1.1: by ALPN under TLS, by prior knowledge in clear text
+     * @param http3 whether HTTP/3 is served on the same UDP port, which requires TLS and an IP address
      * @param trustedProxies peers whose {@code Forwarded} and {@code X-Forwarded-*} headers are trusted
      * @param proxyProtocol the peers that begin with a PROXY header
      * @param dropsUnderscores whether only request headers whose names are letters, digits and hyphens are kept
@@ -150,6 +156,7 @@ public sealed interface ListenerConfig {
             @Nullable SocketFile socketFile,
             Transport transport,
             boolean http2,
+            boolean http3,
             boolean dropsUnderscores,
             ForwardingTrust forwarding,
             Map<Integer, Page> errorPages,
@@ -183,6 +190,7 @@ public sealed interface ListenerConfig {
                     .isIpv4Only(isIpv4Only)
                     .socketFile(socketFile)
                     .http2(http2)
+                    .http3(http3)
                     .dropsUnderscores(dropsUnderscores)
                     .forwarding(forwarding)
                     .errorPages(errorPages)
@@ -232,7 +240,7 @@ public sealed interface ListenerConfig {
          * @param headBytes of a request's whole head
          * @param headers the number of headers in a request
          * @param requestLineBytes of the request line, at most {@code headBytes}
-         * @param streams HTTP/2 streams open at a time on one connection
+         * @param streams HTTP/2 or HTTP/3 streams open at a time on one connection
          */
         public record Limits(int connections, int headBytes, int headers, int requestLineBytes, int streams) {
             public static final SizeRange HEAD = new SizeRange(1 << 10, 1 << 20);
@@ -263,6 +271,7 @@ public sealed interface ListenerConfig {
             private @Nullable SocketFile socketFile;
             private Transport transport;
             private boolean http2 = DEFAULT_HTTP2;
+            private boolean http3;
             private boolean dropsUnderscores;
             private ForwardingTrust forwarding = ForwardingTrust.DEFAULT;
             private Map<Integer, Page> errorPages = Map.of();
@@ -301,6 +310,11 @@ public sealed interface ListenerConfig {
 
             public Builder http2(boolean http2) {
                 this.http2 = http2;
+                return this;
+            }
+
+            public Builder http3(boolean http3) {
+                this.http3 = http3;
                 return this;
             }
 
@@ -353,6 +367,7 @@ public sealed interface ListenerConfig {
                         socketFile,
                         transport,
                         http2,
+                        http3,
                         dropsUnderscores,
                         forwarding,
                         errorPages,

@@ -183,6 +183,7 @@ public final class ListenerReader {
         Map<Integer, ListenerConfig.Http.Page> errorPages =
                 section.read("error-pages", Map.of(), value -> ListenerErrorPages.read(value, files::exposedFile));
         var proxyProtocol = proxyProtocol(section, trustedProxies, List.of(Required.values()));
+        var http3 = http3(section, protocol, socket, proxyProtocol);
         var timeouts = section.object("timeouts", ListenerReader::timeouts);
         var limits = section.object("limits", ListenerReader::limits);
         if (bind == null || transport == null || timeouts == null || limits == null) {
@@ -192,6 +193,7 @@ public final class ListenerReader {
                 .isIpv4Only(isIpv4Only(section))
                 .socketFile(socket)
                 .http2(http2)
+                .http3(http3)
                 .dropsUnderscores(underscores.equals("drop"))
                 .forwarding(forwarding)
                 .errorPages(errorPages)
@@ -200,6 +202,29 @@ public final class ListenerReader {
                 .timeouts(timeouts)
                 .limits(limits)
                 .build();
+    }
+
+    private static boolean http3(
+            YamlSection section, Protocol protocol, @Nullable SocketFile socket, ProxyHeaderPolicy proxyProtocol) {
+        if (protocol != Protocol.HTTPS) {
+            onlyWith(section, protocol, "https", "http3");
+            return false;
+        }
+        if (!section.flag("http3", false)) {
+            return false;
+        }
+        if (socket != null) {
+            section.conflict("http3", "requires an IP address and a port in bind, because HTTP/3 uses UDP");
+            return false;
+        }
+        if (!proxyProtocol.equals(ProxyHeaderPolicy.OFF) && proxyProtocol.required() != Required.NONE) {
+            section.conflict(
+                    "http3",
+                    "cannot be combined with a required PROXY header: HTTP/3 uses UDP, which has none."
+                            + " Remove http3 or proxy-protocol.");
+            return false;
+        }
+        return true;
     }
 
     private static ForwardingTrust forwarding(YamlSection section) {
@@ -453,6 +478,7 @@ public final class ListenerReader {
 
     /** Rejects the keys that only http and https listeners have. */
     static void rejectHttpKeys(YamlSection section, Protocol protocol) {
+        onlyWith(section, protocol, "https", "http3");
         onlyWith(
                 section,
                 protocol,
