@@ -7,7 +7,9 @@ import io.headgate.proxy.Proxy;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.l4.UdpSessionHandover;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +57,13 @@ record HandoverState(
     @Override
     public List<String> verdicts() {
         return HealthStateCodec.lines(proxy.healthStatuses());
+    }
+
+    @Override
+    public Map<String, String> keys() {
+        Map<String, String> keys = new HashMap<>();
+        node.components().forEach(component -> keys.putAll(component.keysForHandover()));
+        return keys;
     }
 
     @Override

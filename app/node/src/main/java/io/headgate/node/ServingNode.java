@@ -131,6 +131,8 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             dns = components.add(
                     new DnsNode(context.workers(), context.name(), proxy.health(), events, context.tasks()));
             components.add(new CertificateComponent(context, dns::publishChallenges));
+            components.add(
+                    new QuicKeyComponent(proxy, context.data().resolve("quic").resolve(context.stateName() + ".key")));
             components.add(new AuthComponent(context));
             var quotas = components.add(new QuotaComponent(context));
             var limits = components.add(new RateLimitComponent(context, quotas.admin()));

@@ -9,6 +9,7 @@ import io.headgate.proxy.route.ProxySnapshot;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,6 +103,11 @@ public interface NodeComponent extends AutoCloseable {
 
     /** Handover, old process: saves the state that the new process starts from. The handover may still fail. */
     default void saveForHandover() {}
+
+    /** Handover, old process: returns secrets for {@link HandoverClient#takeKey}, which never reach a disk this way. */
+    default Map<String, String> keysForHandover() {
+        return Map.of();
+    }
 
     /** Handover, old process: continues alone, because the handover has failed. */
     default void cancelHandover() {}

@@ -22,6 +22,7 @@ import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,11 @@ public final class HandoverCoordinator {
 
         /** What health checks have found, a line each. */
         List<String> verdicts();
+
+        /** Returns the secret keys that the new process continues with, by names without spaces. Each is one line. */
+        default Map<String, String> keys() {
+            return Map.of();
+        }
 
         /** Saves the state that the new process starts from, such as that of rate limits. */
         default void saveState() {}
@@ -179,6 +185,7 @@ public final class HandoverCoordinator {
         private @Nullable HandoverLink link;
         private MaintenanceThread.@Nullable Hold hold;
         private @Nullable String problem;
+        private boolean acceptsKeys;
 
         Attempt(boolean isWarmUpAllowed, Consumer<String> say) {
             this.isWarmUpAllowed = isWarmUpAllowed;
@@ -215,13 +222,16 @@ public final class HandoverCoordinator {
 
         private Input input(Packet parcel) throws IOException {
             return switch (parcel.word()) {
-                case GREETING -> new Input.Greeted(format(parcel), link().process());
+                case GREETING -> {
+                    acceptsKeys = parcel.lines().contains(HandoverLink.ACCEPTS_KEYS);
+                    yield new Input.Greeted(format(parcel), link().process());
+                }
                 case SERVES -> new Input.Serves();
                 case HAS_ALL -> new Input.HasAll();
                 case HAS_MEMBER -> new Input.HasMember();
                 case REFUSES ->
                     new Input.Failed("the new process refused to take over: " + String.join("; ", parcel.lines()));
-                case SOCKETS, VERDICTS, THAT_IS_ALL, SESSIONS, MEMBER, ALONE ->
+                case SOCKETS, VERDICTS, KEYS, THAT_IS_ALL, SESSIONS, MEMBER, ALONE ->
                     new Input.Failed("the new process sent the unexpected message " + parcel.word());
             };
         }
@@ -278,6 +288,7 @@ public final class HandoverCoordinator {
                     say.accept("process " + link().process() + " takes " + sockets.size() + " sockets over");
                     link().send(MessageType.SOCKETS, List.of(), sockets);
                     link().send(MessageType.VERDICTS, node.verdicts(), List.of());
+                    giveKeys();
                     link().send(MessageType.THAT_IS_ALL);
                 }
                 case Effect.GiveSessions() -> {
@@ -310,6 +321,15 @@ public final class HandoverCoordinator {
                     events.publish(NodeEvent.Kind.PROBLEM, "handover failed, this process keeps serving: " + why);
                     manager.ready("serving; a handover failed: " + why);
                 }
+            }
+        }
+
+        private void giveKeys() throws IOException {
+            if (acceptsKeys) {
+                List<String> lines = node.keys().entrySet().stream()
+                        .map(key -> key.getKey() + " " + key.getValue())
+                        .toList();
+                link().send(MessageType.KEYS, lines, List.of());
             }
         }
 

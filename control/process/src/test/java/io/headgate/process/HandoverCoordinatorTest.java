@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.base.PrivateFiles;
 import io.headgate.handover.HandoverClient;
+import io.headgate.handover.HandoverLink;
+import io.headgate.handover.HandoverLink.MessageType;
 import io.headgate.handover.SystemdNotifier;
 import io.headgate.proxy.l4.UdpSessionHandover;
 import io.headgate.telemetry.EventLog;
@@ -13,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +46,34 @@ class HandoverCoordinatorTest {
         }
     }
 
+    /** A new process that rejects the handover, and gives the key that it has received as its reason. */
+    static final class WithKeys {
+        private WithKeys() {}
+
+        public static void main(String[] none) throws IOException {
+            try (HandoverClient before = Objects.requireNonNull(HandoverClient.of(System.getenv()))) {
+                before.refuse(before.takeKey("example") + ", then " + before.takeKey("example"));
+            }
+        }
+    }
+
+    /** Greets as the releases without keys do, and gives the messages that it has received as its reason. */
+    static final class WithoutKeys {
+        private WithoutKeys() {}
+
+        public static void main(String[] none) throws IOException {
+            try (HandoverLink link = HandoverLink.to(Path.of(System.getenv("HEADGATE_PREDECESSOR")))) {
+                link.send(MessageType.GREETING, "1");
+                List<MessageType> received = new ArrayList<>();
+                while (!received.contains(MessageType.THAT_IS_ALL)) {
+                    received.add(Objects.requireNonNull(link.receive(Duration.ofMinutes(1)))
+                            .word());
+                }
+                link.send(MessageType.REFUSES, received.toString());
+            }
+        }
+    }
+
     /** Writes down what it is told, and cannot open its member again either. */
     private static final class Node implements HandoverCoordinator.Node {
         final List<String> told = new ArrayList<>();
@@ -61,6 +92,11 @@ class HandoverCoordinatorTest {
         @Override
         public List<String> verdicts() {
             return List.of();
+        }
+
+        @Override
+        public Map<String, String> keys() {
+            return Map.of("example", "a secret");
         }
 
         @Override
@@ -115,18 +151,32 @@ class HandoverCoordinatorTest {
     }
 
     @Test
-    void whatCannotBeUndoneKeepsNothingElseFromBeingUndone() throws IOException {
+    void keysGoOnlyToAProcessThatAcceptsThem() throws IOException {
+        var coordinator = new HandoverCoordinator(
+                new Node(), List.of(), new EventLog(InstantSource.system()), SystemdNotifier.of(Map.of()));
+
+        launch(WithKeys.class);
+        assertThat(coordinator.handOver(/* isWarmUpAllowed= */ true, _ -> {})).endsWith("a secret, then null");
+        launch(WithoutKeys.class);
+        assertThat(coordinator.handOver(/* isWarmUpAllowed= */ true, _ -> {}))
+                .endsWith("[SOCKETS, VERDICTS, THAT_IS_ALL]");
+    }
+
+    private void launch(Class<?> main) throws IOException {
         Path launcher = Files.writeString(folder.resolve("launcher"), """
             #!/bin/sh
             exec '%s' --enable-native-access=ALL-UNNAMED -cp '%s' '%s'
             """.formatted(
-                        Path.of(System.getProperty("java.home"), "bin", "java"),
-                        PackedClassPath.get(),
-                        WithoutMember.class.getName()));
+                Path.of(System.getProperty("java.home"), "bin", "java"), PackedClassPath.get(), main.getName()));
         Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
         System.setProperty(LaunchArguments.LAUNCHER, launcher.toString());
         PrivateFiles.createDirectories(
                 Objects.requireNonNull(HandoverSocket.ofThisProcess().getParent()));
+    }
+
+    @Test
+    void whatCannotBeUndoneKeepsNothingElseFromBeingUndone() throws IOException {
+        launch(WithoutMember.class);
         var node = new Node();
         var events = new EventLog(InstantSource.system());
 

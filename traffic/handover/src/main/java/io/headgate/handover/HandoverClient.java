@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -34,12 +35,19 @@ public final class HandoverClient implements AutoCloseable {
     private final long process;
     private final InheritedSockets sockets;
     private final List<String> verdicts;
+    private final Map<String, String> keys;
 
-    private HandoverClient(HandoverLink link, long process, InheritedSockets sockets, List<String> verdicts) {
+    private HandoverClient(
+            HandoverLink link,
+            long process,
+            InheritedSockets sockets,
+            List<String> verdicts,
+            Map<String, String> keys) {
         this.link = link;
         this.process = process;
         this.sockets = sockets;
         this.verdicts = List.copyOf(verdicts);
+        this.keys = keys;
     }
 
     /**
@@ -73,15 +81,21 @@ public final class HandoverClient implements AutoCloseable {
         HandoverLink link = connect(door);
         List<Integer> descriptors = new ArrayList<>();
         List<String> verdicts = new ArrayList<>();
+        Map<String, String> keys = new HashMap<>();
         try {
-            link.send(MessageType.GREETING, Integer.toString(HandoverLink.FORMAT));
+            link.send(MessageType.GREETING, Integer.toString(HandoverLink.FORMAT), HandoverLink.ACCEPTS_KEYS);
             for (Packet next = next(link); next.word() != MessageType.THAT_IS_ALL; next = next(link)) {
                 descriptors.addAll(next.descriptors());
                 if (next.word() == MessageType.VERDICTS) {
                     verdicts.addAll(next.lines());
+                } else if (next.word() == MessageType.KEYS) {
+                    for (String line : next.lines()) {
+                        String[] parts = line.split(" ", 2);
+                        keys.put(parts[0], parts.length == 2 ? parts[1] : "");
+                    }
                 }
             }
-            return new HandoverClient(link, link.process(), InheritedSockets.of(descriptors), verdicts);
+            return new HandoverClient(link, link.process(), InheritedSockets.of(descriptors), verdicts, keys);
         } catch (IOException e) {
             descriptors.forEach(Linux::close);
             link.close();
@@ -119,6 +133,14 @@ public final class HandoverClient implements AutoCloseable {
     /** What its health checks have found, a line each. */
     public List<String> verdicts() {
         return verdicts;
+    }
+
+    /**
+     * Returns the old process's secret key of this name, or null if it has passed none. The key is returned only once,
+     * because this object lives as long as the process, and so longer than a key that is rotated.
+     */
+    public @Nullable String takeKey(String name) {
+        return keys.remove(name);
     }
 
     /** Goes on with the clients of UDP listeners: a line and a socket for each, which are the taker's. */

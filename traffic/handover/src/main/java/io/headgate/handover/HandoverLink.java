@@ -16,6 +16,9 @@ public final class HandoverLink implements AutoCloseable {
     /** Grows when an older process could not understand a newer one, or the other way round. */
     public static final int FORMAT = 1;
 
+    /** A line of the greeting, after the format. Without it the sender would reject {@link MessageType#KEYS}. */
+    public static final String ACCEPTS_KEYS = "keys";
+
     /** In the order in which they come. Names are part of the format. */
     public enum MessageType {
         /** From the new process: its {@link #FORMAT}. */
@@ -24,6 +27,8 @@ public final class HandoverLink implements AutoCloseable {
         SOCKETS,
         /** What health checks have found, a line each. */
         VERDICTS,
+        /** Secret keys, a line each: a name, a space and the value. */
+        KEYS,
         /** Nothing more comes now. */
         THAT_IS_ALL,
         /** From the new one: it accepts clients. */
