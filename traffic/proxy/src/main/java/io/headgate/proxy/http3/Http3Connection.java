@@ -48,6 +48,10 @@ import java.util.function.LongConsumer;
  */
 public final class Http3Connection implements QuicApplication, ProxyWorker.Drainable {
     private static final long FINAL_GOAWAY_DELAY_NANOS = 1_000_000_000L;
+
+    /** A client that has unacknowledged responses and is silent for this long does not delay a drain any further. */
+    private static final long SILENCE_NANOS = 5_000_000_000L;
+
     private static final long MAX_STREAM_ID = (1L << 62) - 4;
 
     /** The difference between the IDs of consecutive request streams. */
@@ -106,7 +110,7 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
     /** The state for earlier addresses of the client, which requests in flight still use. */
     private final List<DownstreamConnection> formerClients = new ArrayList<>();
 
-    private final Task idleTimer = new Task(_ -> timedOut());
+    private final Task idleTimer = new Task(this::timedOut);
     private final Task pollTimer = new Task(_ -> poll());
     private final Task keepaliveTimer = new Task(this::keepAlive);
     private final long keepaliveNanos;
@@ -124,6 +128,10 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
     private long nextStreamId;
 
     private Ending ending = Ending.NO;
+
+    /** After the final GOAWAY, the last time at which a stream was known to be open. */
+    private long lastOpenNanos;
+
     private boolean isDisconnected;
     private boolean hasFailed;
 
@@ -376,18 +384,21 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
         }
     }
 
-    private void timedOut() {
+    private void timedOut(long nowNanos) {
         if (ending != Ending.LAST_NAMED) {
             ending = Ending.LAST_NAMED;
+            lastOpenNanos = nowNanos;
             sendControl(new DefaultHttp3GoAwayFrame(nextStreamId), /* isOptional= */ false);
-            worker.wheel().arm(idleTimer, worker.recentNanos() + listener.idleTimeoutNanos());
             pollSoon();
-        } else if (streams.isEmpty()) {
-            // The client keeps the connection alive, but does not acknowledge its last responses.
+        } else if (!streams.isEmpty()) {
+            lastOpenNanos = nowNanos;
+        } else if (nowNanos - transport.receivedNanos() > SILENCE_NANOS
+                || nowNanos - lastOpenNanos > listener.idleTimeoutNanos()) {
+            // The client has left, or does not acknowledge its last responses.
             close(Http3ErrorCode.H3_NO_ERROR);
-        } else {
-            worker.wheel().arm(idleTimer, worker.recentNanos() + listener.idleTimeoutNanos());
+            return;
         }
+        worker.wheel().arm(idleTimer, nowNanos + FINAL_GOAWAY_DELAY_NANOS);
     }
 
     @Override

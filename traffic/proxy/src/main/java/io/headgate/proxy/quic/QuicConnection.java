@@ -48,6 +48,7 @@ public final class QuicConnection {
     private @Nullable Throwable failure;
 
     private int minRoundTripMicros = SocketRoundTrip.UNKNOWN;
+    private long receivedNanos;
     private boolean isHeld;
     private boolean isClosed;
 
@@ -122,6 +123,11 @@ public final class QuicConnection {
         return ofClient > 0 ? Math.min(ofClient, codec.idleTimeoutNanos()) : codec.idleTimeoutNanos();
     }
 
+    /** Returns the time of the last packet for this connection. */
+    public long receivedNanos() {
+        return receivedNanos;
+    }
+
     public boolean isClosed() {
         return isClosed;
     }
@@ -140,6 +146,7 @@ public final class QuicConnection {
         if (isClosed) {
             return;
         }
+        receivedNanos = worker.recentNanos();
         sendSoon();
         if (from.equals(peer)) {
             codec.read(peer, packet);
