@@ -108,7 +108,7 @@ class AccessLogTest {
                 access-log: { path: %s }
                 listeners: { web: { bind: "127.0.0.1:1", trusted-proxies: ["127.0.0.0/8"] } }
                 authenticators: { staff: { basic: { file: %s } } }
-                hosts: { shop.example.com: { auth: staff, routes: [{ match: { path: / }, pool: backend }] } }
+                hosts: { shop.example.com: { auth: staff, cache: true, routes: [{ match: { path: / }, pool: backend }] } }
                 pools: { backend: { endpoints: ["127.0.0.1:%d"] } }
                 """.formatted(folder.resolve("access.log"), users, backendPort);
     }
