@@ -31,6 +31,7 @@ record CaddyHttp() implements ProxySubject {
                     servers {
                         protocols h1 h2
                     }
+                    %s
                 }
                 (proxy) {
                     reverse_proxy 127.0.0.1:%d {
@@ -44,27 +45,34 @@ record CaddyHttp() implements ProxySubject {
                 http://:%d {
                     import proxy
                 }
-                https://:%d {
-                    tls %s %s {
-                        protocols tls1.3
-                    }
-                    import proxy
-                }
+                %s
+                %s
                 """.formatted(
+                        site.hasHttp3() ? "servers 127.0.0.1:" + site.http3Port() + " {\nprotocols h3\n}" : "",
                         site.backendPort(),
                         site.httpPort(),
-                        site.tlsPort(),
-                        site.certificate().chain(),
-                        site.certificate().key()));
+                        httpsSite(site.tlsPort(), site.certificate()),
+                        site.hasHttp3() ? httpsSite(site.http3Port(), site.certificate()) : ""));
         String folder = site.folder().toString();
         return new ServerLaunch(
                 List.of("caddy", "run", "--config", file.toString()),
                 Map.of("XDG_DATA_HOME", folder, "XDG_CONFIG_HOME", folder));
     }
 
+    private static String httpsSite(int port, BenchCertificate certificate) {
+        return """
+                https://:%d {
+                    tls %s %s {
+                        protocols tls1.3
+                    }
+                    import proxy
+                }
+                """.formatted(port, certificate.chain(), certificate.key());
+    }
+
     @Override
     public boolean serves(ProxyScenario row) {
-        return row.isPlainProxying();
+        return row.isPlainProxying() || row.isHttp3();
     }
 
     @Override

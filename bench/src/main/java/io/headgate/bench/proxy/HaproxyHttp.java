@@ -3,6 +3,7 @@ package io.headgate.bench.proxy;
 import io.headgate.bench.process.ExternalCommand;
 import io.headgate.bench.process.ServerLaunch;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.util.Optional;
 
@@ -33,12 +34,14 @@ public record HaproxyHttp(int threads) implements ProxySubject {
     @Override
     public ServerLaunch configure(ProxyEnvironment site) throws IOException {
         var file = site.folder().resolve("haproxy.cfg");
+        boolean hasHttp3 = site.hasHttp3() && hasQuic();
         Files.writeString(file, """
                 global
                   nbthread %d
                   maxconn %d
                   no strict-limits
                   ssl-default-bind-options ssl-min-ver TLSv1.3
+                  %s
                 defaults
                   mode http
                   timeout connect 5s
@@ -48,6 +51,7 @@ public record HaproxyHttp(int threads) implements ProxySubject {
                 frontend front
                   bind 127.0.0.1:%d
                   bind 127.0.0.1:%d ssl crt %s alpn h2,http/1.1
+                  %s
                   %s
                   option forwardfor
                   http-request set-header X-Forwarded-Proto https if { ssl_fc }
@@ -74,10 +78,12 @@ public record HaproxyHttp(int threads) implements ProxySubject {
                 """.formatted(
                         threads,
                         site.connections(),
+                        hasHttp3 ? "limited-quic" : "",
                         site.httpPort(),
                         site.tlsPort(),
                         site.certificate().both(),
                         mutualTlsListener(site),
+                        hasHttp3 ? http3Listener(site) : "",
                         NginxBackend.Body.LIMITED.path(),
                         NginxBackend.Body.BY_HTTP2.path(),
                         NginxBackend.Body.QUEUED.path(),
@@ -122,8 +128,28 @@ public record HaproxyHttp(int threads) implements ProxySubject {
                 : "";
     }
 
+    /** The load generator cannot limit its cipher suites, and HAProxy would choose AES-256. */
+    private static String http3Listener(ProxyEnvironment site) {
+        return "bind quic4@127.0.0.1:%d ssl crt %s alpn h3 ciphersuites TLS_AES_128_GCM_SHA256"
+                .formatted(site.http3Port(), site.certificate().both());
+    }
+
+    private static boolean hasQuic() {
+        try {
+            return ExternalCommand.output("haproxy", "-vv").contains(" +QUIC ");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
     @Override
     public boolean serves(ProxyScenario row) {
+        if (row.isHttp3()) {
+            return hasQuic();
+        }
         return row.reachesBackend()
                 && row.body() != ProtectedBody.FORWARD_AUTH
                 && row.body() != LoggedBody.COMBINED

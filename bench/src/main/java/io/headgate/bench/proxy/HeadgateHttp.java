@@ -65,6 +65,7 @@ public record HeadgateHttp(HeadgateBuild headgate, boolean isPlain, int workers)
                                         site.certificate().chain(),
                                         site.certificate().key(),
                                         mutualTlsListener(site)
+                                                + http3Listener(site)
                                                 + (knowsLogFormats() ? LoggedBody.headgateListener(site) : "")
                                                 + routes()
                                                 + queuedRoute()
@@ -94,6 +95,17 @@ public record HeadgateHttp(HeadgateBuild headgate, boolean isPlain, int workers)
                         site.mutualTlsAuthority(),
                         site.certificate().both(),
                         site.certificate().chain());
+    }
+
+    private String http3Listener(ProxyEnvironment site) {
+        return site.hasHttp3() && knowsHttp3()
+                ? "  quic: { bind: '127.0.0.1:%d', protocol: https, http3: true, certificates: [{ cert: %s }] }\n"
+                        .formatted(site.http3Port(), site.certificate().both())
+                : "";
+    }
+
+    private boolean knowsHttp3() {
+        return headgate.documents("guides/http3.md");
     }
 
     private boolean knowsMutualTls() {
@@ -211,6 +223,9 @@ public record HeadgateHttp(HeadgateBuild headgate, boolean isPlain, int workers)
     public boolean serves(ProxyScenario row) {
         if (row.transport() == ProxyScenario.Transport.MUTUAL_TLS) {
             return knowsMutualTls();
+        }
+        if (row.isHttp3()) {
+            return knowsHttp3();
         }
         if (row.body() == NginxBackend.Body.TIED) {
             return knowsTies();

@@ -107,7 +107,8 @@ public record NginxHttp() implements ProxySubject {
     public boolean serves(ProxyScenario row) {
         return row.body() != NginxBackend.Body.BY_HTTP2
                 && row.body() != NginxBackend.Body.QUEUED
-                && row.body() != ProtectedBody.JWT;
+                && row.body() != ProtectedBody.JWT
+                && !row.isHttp3();
     }
 
     @Override

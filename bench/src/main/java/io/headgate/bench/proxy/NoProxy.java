@@ -49,6 +49,7 @@ record NoProxy() implements ProxySubject {
                 site.folder(),
                 site.backendPort(),
                 site.tlsPort(),
+                site.http3Port(),
                 site.backendPort(),
                 site.backendHttp2Port(),
                 site.certificate(),

@@ -130,6 +130,9 @@ final class ProxyComparison {
             if (rows.stream().anyMatch(row -> row.transport() == ProxyScenario.Transport.MUTUAL_TLS)) {
                 bench.certificate().issueClient();
             }
+            if (rows.stream().anyMatch(ProxyScenario::isHttp3)) {
+                bench.enableHttp3();
+            }
             BenchTokens tokens =
                     rows.stream().anyMatch(row -> row.body() instanceof ProtectedBody) ? bench.tokens() : null;
             try {
@@ -166,6 +169,10 @@ final class ProxyComparison {
         var serving = running.stream()
                 .filter(each -> each.subject().serves(trial.row()))
                 .toList();
+        running.stream()
+                .filter(each -> !serving.contains(each))
+                .forEach(each -> BenchProgress.say(
+                        trial.row().title() + " skips " + each.subject().name() + ", which does not support it here"));
         var most = new HashMap<String, Double>();
         return rounds.interleave(
                 trial.row().title(),

@@ -14,6 +14,7 @@ public sealed interface ProxyLoad
                 BufferedUpload,
                 FixedRateRequests,
                 ConnectionPerRequestLoad,
+                Http3StreamLoad,
                 UdpEchoLoad,
                 LoadTool {
 

@@ -25,6 +25,8 @@ public record ProxyScenario(String title, RequestedBody body, Transport transpor
             new ProxyScenario("tls-64k", NginxBackend.Body.LARGE, Transport.TLS, new WrkLoad(64)),
             new ProxyScenario("h2-128", NginxBackend.Body.SMALL, Transport.TLS, new Http2StreamLoad(16, 10)),
             new ProxyScenario("h2-64k", NginxBackend.Body.LARGE, Transport.TLS, new Http2StreamLoad(16, 10)),
+            http3("h3-128", NginxBackend.Body.SMALL),
+            http3("h3-64k", NginxBackend.Body.LARGE),
             new ProxyScenario("h2-endpoints", NginxBackend.Body.BY_HTTP2, Transport.PLAIN, new ClosedLoopRequests(64)),
             new ProxyScenario(
                     "http1-128-limited", NginxBackend.Body.LIMITED, Transport.PLAIN, new ClosedLoopRequests(64)),
@@ -63,12 +65,21 @@ public record ProxyScenario(String title, RequestedBody body, Transport transpor
         PLAIN,
         TLS,
         MUTUAL_TLS,
+        QUIC,
         /** UDP, on the same port as {@link #PLAIN}, in front of the backend's port. */
         DATAGRAMS
     }
 
     private static ProxyScenario serialHandshakes(String title, Transport transport, String group) {
         return new ProxyScenario(title, NginxBackend.Body.SMALL, transport, new SerialHandshakeLoad(group));
+    }
+
+    private static ProxyScenario http3(String title, NginxBackend.Body body) {
+        return new ProxyScenario(
+                title,
+                body,
+                Transport.QUIC,
+                new Http3StreamLoad(16, 10, body.content().length()));
     }
 
     /** @param mostPerSecond what the slowest subject can take */
@@ -85,7 +96,12 @@ public record ProxyScenario(String title, RequestedBody body, Transport transpor
     /** Returns whether the row needs nothing but an HTTP/1.1 backend behind a plain and a TLS listener. */
     boolean isPlainProxying() {
         return (body == NginxBackend.Body.SMALL || body == NginxBackend.Body.LARGE)
-                && transport != Transport.MUTUAL_TLS;
+                && transport != Transport.MUTUAL_TLS
+                && !isHttp3();
+    }
+
+    boolean isHttp3() {
+        return transport == Transport.QUIC;
     }
 
     int backendRequestsPerRequest() {
@@ -108,6 +124,7 @@ public record ProxyScenario(String title, RequestedBody body, Transport transpor
             case PLAIN -> "http://" + host + ":" + site.httpPort() + body.path();
             case TLS -> "https://127.0.0.1:" + site.tlsPort() + body.path();
             case MUTUAL_TLS -> "https://" + site.mutualTlsAuthority() + body.path();
+            case QUIC -> "https://127.0.0.1:" + site.http3Port() + body.path();
             case DATAGRAMS -> "udp://" + site.httpPort() + "/" + site.backendPort();
         };
     }

@@ -25,6 +25,7 @@ public final class ProxyTestbed implements AutoCloseable {
     private final BenchCertificate certificate;
     private final NginxBackend backend;
     private @Nullable BenchTokens tokens;
+    private boolean measuresHttp3;
     private int started;
 
     private ProxyTestbed(Path folder, BenchCertificate certificate, NginxBackend backend) {
@@ -112,6 +113,11 @@ public final class ProxyTestbed implements AutoCloseable {
         return tokens;
     }
 
+    /** Gives the subjects that start from now on a port for HTTP/3. */
+    void enableHttp3() {
+        measuresHttp3 = true;
+    }
+
     Path folder() {
         return folder;
     }
@@ -125,9 +131,16 @@ public final class ProxyTestbed implements AutoCloseable {
     ProxyEnvironment newSite(String name, int connections) throws IOException {
         started++;
         var own = Files.createDirectory(folder.resolve(name + "-" + started));
-        List<Integer> ports = BenchPorts.free(2);
+        List<Integer> ports = BenchPorts.free(3);
         return new ProxyEnvironment(
-                own, ports.get(0), ports.get(1), backend.port(), backend.http2Port(), certificate, connections);
+                own,
+                ports.get(0),
+                ports.get(1),
+                measuresHttp3 ? ports.get(2) : 0,
+                backend.port(),
+                backend.http2Port(),
+                certificate,
+                connections);
     }
 
     /** Starts a subject on its core and waits for its first answer. */
