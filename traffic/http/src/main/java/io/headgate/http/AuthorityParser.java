@@ -99,6 +99,10 @@ final class AuthorityParser {
         return port != NO_PORT;
     }
 
+    int port(int defaultPort) {
+        return hasPort() ? port : defaultPort;
+    }
+
     int start() {
         return start;
     }

@@ -524,6 +524,11 @@ public final class RequestHead extends MessageHead {
         return authority.hostEnd();
     }
 
+    /** Returns the port of the target or of Host, or {@code defaultPort} if the client sent none. */
+    public int port(int defaultPort) {
+        return authority.port(defaultPort);
+    }
+
     /** Where host and port start. */
     public int authorityStart() {
         return authority.start();

@@ -34,6 +34,12 @@ public final class BoundAddresses {
         return take("listeners." + listener.name() + ", " + listener.address(), listener.bind(), listener.isIpv4Only());
     }
 
+    /** Like {@link #take(ListenerConfig)}, for the UDP port of a listener with HTTP/3. */
+    public @Nullable String takeForHttp3(ListenerConfig listener) {
+        String claim = "listeners." + listener.name() + ".http3, " + listener.address();
+        return take(claim, listener.bind(), listener.isIpv4Only());
+    }
+
     private @Nullable String take(String claim, InetSocketAddress address, boolean isIpv4Only) {
         if (address.equals(SocketFile.ADDRESS)) {
             return null; // ListenerReader compares the paths of Unix sockets

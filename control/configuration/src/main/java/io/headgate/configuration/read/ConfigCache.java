@@ -39,6 +39,7 @@ public final class ConfigCache {
      * @param soa as written
      * @param file that has most of the records; null: there is none
      * @param hosts names that DNS answers for by site; how is no part of the compiled zone
+     * @param defaults the records that the zone gets unless it has its own of their name and type
      */
     record Sources(
             DnsName apex,
@@ -47,7 +48,8 @@ public final class ConfigCache {
             List<DnsName> nameServers,
             List<ResourceRecord> records,
             @Nullable Path file,
-            List<DnsName> hosts) {}
+            List<DnsName> hosts,
+            List<ResourceRecord> defaults) {}
 
     /**
      * A zone and what it says of itself.

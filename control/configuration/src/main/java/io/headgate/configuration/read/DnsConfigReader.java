@@ -3,6 +3,7 @@ package io.headgate.configuration.read;
 import io.headgate.configuration.model.DnsConfig;
 import io.headgate.configuration.model.DnsMapConfig;
 import io.headgate.configuration.model.HostConfig;
+import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.model.ZoneConfig;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.ProblemCollector;
@@ -25,11 +26,17 @@ final class DnsConfigReader {
 
     private final SequencedMap<String, DnsMapConfig> maps;
     private final List<HostConfig> hosts;
+    private final HttpsRecords httpsRecords;
     private final ReferencedFiles files;
 
-    DnsConfigReader(SequencedMap<String, DnsMapConfig> maps, List<HostConfig> hosts, ReferencedFiles files) {
+    DnsConfigReader(
+            SequencedMap<String, DnsMapConfig> maps,
+            List<ListenerConfig> listeners,
+            List<HostConfig> hosts,
+            ReferencedFiles files) {
         this.maps = maps;
         this.hosts = hosts;
+        httpsRecords = new HttpsRecords(listeners, hosts);
         this.files = files;
     }
 
@@ -92,8 +99,8 @@ final class DnsConfigReader {
         List<ZoneConfig> zones = new ArrayList<>();
         var warnings = new ZoneWarnings();
         apexes.forEach((apex, entry) -> {
-            ZoneConfig zone =
-                    new ZoneConfigReader(apex, entry, served.getOrDefault(apex, List.of()), files, warnings).read();
+            List<SteeredHost> names = served.getOrDefault(apex, List.of());
+            ZoneConfig zone = new ZoneConfigReader(apex, entry, names, httpsRecords.of(names), files, warnings).read();
             if (zone != null) {
                 zones.add(zone);
             }

@@ -132,7 +132,8 @@ public final class TopLevelReader {
                         files)
                 .read(hostNames);
         var accessLog = accessLogs(files).read(top, hostNames, hostConfigs);
-        var dns = top.read("dns", value -> value.object(new DnsConfigReader(maps, hostConfigs, files)::read));
+        var dns = top.read(
+                "dns", value -> value.object(new DnsConfigReader(maps, listenerConfigs, hostConfigs, files)::read));
         var authenticators = named.all(ObjectKind.AUTHENTICATORS);
         var users =
                 new PoolReferences(listenerConfigs, hostConfigs, authenticators, named.all(ObjectKind.SUBSCRIPTIONS));
@@ -327,17 +328,30 @@ public final class TopLevelReader {
             }
         }
         for (ListenerConfig listener : listeners) {
-            String earlier = (listener.protocol().equals("udp") ? takenByUdp : taken).take(listener);
             Named entry = entries.get(listener.name());
-            if (earlier != null && entry != null) {
-                String bind = listener.address();
+            String earlier = (listener.protocol().equals("udp") ? takenByUdp : taken).take(listener);
+            String earlierUdp = listener.http3() ? takenByUdp.takeForHttp3(listener) : null;
+            if (entry == null) {
+                continue;
+            }
+            if (earlier != null) {
                 entry.value()
                         .problems()
                         .error(
                                 Kind.DUPLICATE,
                                 listener.source(),
                                 entry.value().path() + ".bind",
-                                bind + " is already used by " + earlier + ". Choose another address or port.");
+                                listener.address() + " is already used by " + earlier
+                                        + ". Choose another address or port.");
+            } else if (earlierUdp != null) {
+                entry.value()
+                        .problems()
+                        .error(
+                                Kind.DUPLICATE,
+                                listener.source(),
+                                entry.value().path() + ".http3",
+                                "needs " + listener.address() + " for UDP, which is already used by " + earlierUdp
+                                        + ". Choose another address or port.");
             }
         }
     }

@@ -42,15 +42,26 @@ final class ZoneConfigReader {
     private final ZoneNameReader names;
     private final Named entry;
     private final List<SteeredHost> hosts;
+    private final List<ResourceRecord> defaults;
     private final ReferencedFiles files;
     private final ZoneWarnings warnings;
 
-    /** @param hosts that are served in the zone */
-    ZoneConfigReader(DnsName apex, Named entry, List<SteeredHost> hosts, ReferencedFiles files, ZoneWarnings warnings) {
+    /**
+     * @param hosts that are served in the zone
+     * @param defaults the records that the zone gets unless it has its own of their name and type
+     */
+    ZoneConfigReader(
+            DnsName apex,
+            Named entry,
+            List<SteeredHost> hosts,
+            List<ResourceRecord> defaults,
+            ReferencedFiles files,
+            ZoneWarnings warnings) {
         this.apex = apex;
         this.names = new ZoneNameReader(apex);
         this.entry = entry;
         this.hosts = hosts;
+        this.defaults = defaults;
         this.files = files;
         this.warnings = warnings;
     }
@@ -86,7 +97,8 @@ final class ZoneConfigReader {
                 servers,
                 records,
                 isElsewhere ? null : path,
-                hosts.stream().map(SteeredHost::name).toList());
+                hosts.stream().map(SteeredHost::name).toList(),
+                defaults);
         Compiled compiled = files.accepted()
                 .get(
                         sources,
@@ -140,7 +152,7 @@ final class ZoneConfigReader {
                         records.add(new ResourceRecord(apex, sources.ttlSeconds(), new RecordData.Ns(server))));
         try {
             return new Compiled(
-                    soa, Zone.of(apex, records, hosts), sources.nameServers(), new StableFiles(), List.of());
+                    soa, Zone.of(apex, records, hosts, defaults), sources.nameServers(), new StableFiles(), List.of());
         } catch (InvalidZoneException e) {
             refuse(written, e.problems());
             return null;
@@ -163,7 +175,9 @@ final class ZoneConfigReader {
      */
     private static long digest(Sources sources) {
         var digest = new CRC32();
-        for (ResourceRecord record : sources.records()) {
+        List<ResourceRecord> records = new ArrayList<>(sources.records());
+        records.addAll(sources.defaults());
+        for (ResourceRecord record : records) {
             String text = record.owner() + " " + record.ttlSeconds() + " " + record.data();
             digest.update(text.getBytes(StandardCharsets.UTF_8));
         }

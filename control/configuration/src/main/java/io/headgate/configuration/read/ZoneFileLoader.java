@@ -54,7 +54,7 @@ final class ZoneFileLoader {
             }
             Outcome outcome;
             try {
-                outcome = ZoneFile.read(sources.apex(), text, sources.records(), hosts);
+                outcome = ZoneFile.read(sources.apex(), text, sources.records(), hosts, sources.defaults());
             } catch (IOException e) {
                 return file.error(Kind.FILE, path + " cannot be read: " + ErrorText.of(path, e));
             }

@@ -575,6 +575,8 @@ public final class ConfigEditor {
                 repository, valid.configuration(), difference.written().keySet());
         EditChecks.checkCache(
                 repository, id -> member(next, id), difference.written().keySet());
+        EditChecks.checkHttp3(
+                repository, id -> member(next, id), difference.written().keySet());
         warnings.addAll(EditChecks.drainWarnings(
                 valid.configuration(), difference.written().keySet()));
         List<String> objections = force ? List.of() : guard.objections(changed(difference), valid.configuration());

@@ -139,6 +139,24 @@ final class EditChecks {
                         && items.stream().anyMatch(EditChecks::hasCacheKey));
     }
 
+    /**
+     * Checks the listeners as they are written, because earlier releases also reject {@code http3: false}.
+     *
+     * @throws ConfigRejectedException if a written listener has the key {@code http3}, and a node cannot read it
+     */
+    static void checkHttp3(
+            ConfigRepository repository, Function<ConfigObjectId, @Nullable Member> next, Set<ConfigObjectId> written) {
+        boolean isWritten = written.stream()
+                .filter(id -> id.kind().equals("listeners"))
+                .map(next)
+                .anyMatch(listener -> listener != null
+                        && listener.value() instanceof YamlNode.Mapping(var _, var members)
+                        && members.containsKey("http3"));
+        if (isWritten) {
+            requireOfAllNodes(repository, NodeCapabilities::readsHttp3, "http3 cannot be set");
+        }
+    }
+
     /** @throws ConfigRejectedException if a node cannot read carried files */
     static void checkCarriedFiles(ConfigRepository repository) {
         requireOfAllNodes(repository, NodeCapabilities::readsCarriedFiles, "files cannot be carried");

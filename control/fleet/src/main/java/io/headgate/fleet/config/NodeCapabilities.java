@@ -57,6 +57,10 @@ record NodeCapabilities(
         return featureLevel != null && featureLevel >= 8;
     }
 
+    boolean readsHttp3() {
+        return featureLevel != null && featureLevel >= 8;
+    }
+
     boolean readsCarriedFiles() {
         return featureLevel != null && featureLevel >= 3;
     }

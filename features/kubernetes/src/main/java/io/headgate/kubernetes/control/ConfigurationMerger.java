@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Adds a translation to the operator's configuration, and finds the names and ports that both use. Stateless. */
 final class ConfigurationMerger {
@@ -87,12 +88,10 @@ final class ConfigurationMerger {
                 udp.take("dns", bind);
             }
         }
-        Function<ListenerConfig, BoundAddresses> taken =
-                listener -> listener.protocol().equals("udp") ? udp : tcp;
-        base.listeners().forEach(own -> taken.apply(own).take(own));
+        base.listeners().forEach(own -> take(own, tcp, udp));
         Map<ConfigPart, String> found = new LinkedHashMap<>();
         for (ListenerConfig listener : listeners) {
-            String earlier = taken.apply(listener).take(listener);
+            String earlier = take(listener, tcp, udp);
             if (earlier != null) {
                 found.put(
                         ConfigPart.of(listener),
@@ -101,6 +100,12 @@ final class ConfigurationMerger {
             }
         }
         return found;
+    }
+
+    /** Claims the ports of a listener. Returns an earlier claim to one of them, or null. */
+    private static @Nullable String take(ListenerConfig listener, BoundAddresses tcp, BoundAddresses udp) {
+        String earlier = (listener.protocol().equals("udp") ? udp : tcp).take(listener);
+        return earlier == null && listener.http3() ? udp.takeForHttp3(listener) : earlier;
     }
 
     /** Returns {@code base} followed by the parts of {@code cluster}, which must have no {@link #collisions}. */

@@ -109,8 +109,20 @@ public final class Zone {
      * @throws IllegalStateException if it takes more than 2 GiB compiled, some 30 million names
      */
     public static Zone of(DnsName apex, List<ResourceRecord> records, List<SteeredHost> hosts) {
+        return of(apex, records, hosts, /* defaults= */ List.of());
+    }
+
+    /**
+     * Like {@link #of(DnsName, List, List)}, with default records.
+     *
+     * @param defaults records at or below the apex. Each is left out if the zone has its name and type, or cannot have
+     *     it because of an alias, a delegation or a DNAME.
+     */
+    public static Zone of(
+            DnsName apex, List<ResourceRecord> records, List<SteeredHost> hosts, List<ResourceRecord> defaults) {
         var compiler = new ZoneCompiler(apex, new ZoneDraft(24L * records.size()), hosts);
         records.forEach(compiler::add);
+        defaults.forEach(compiler::addDefault);
         Zone zone = compiler.compile();
         if (zone == null) {
             throw new InvalidZoneException(

@@ -70,6 +70,37 @@ final class ZoneCompiler {
         }
     }
 
+    /**
+     * Adds a record within the zone, unless the records so far have its name and type, make its name an alias, or hide
+     * it behind a delegation or a DNAME.
+     */
+    void addDefault(ResourceRecord record) {
+        DnsName owner = record.owner();
+        int own = find(owner);
+        if (own != ZoneDraft.NONE) {
+            for (int other = draft.newest(own); other != ZoneDraft.NONE; other = draft.before(other)) {
+                if (draft.type(other) == record.data().code() || draft.type(other) == DnsRecordType.CNAME.code()) {
+                    return;
+                }
+            }
+            if (occludingFlag(own, owner.equals(apex)) == Zone.CUT) {
+                return;
+            }
+        }
+        for (DnsName above = owner; !above.equals(apex); ) {
+            above = above.parent();
+            int name = find(above);
+            if (name != ZoneDraft.NONE && occludingFlag(name, above.equals(apex)) != 0) {
+                return;
+            }
+        }
+        draft.add(record);
+    }
+
+    private int find(DnsName name) {
+        return draft.find(name.toWire(), 0, name.length());
+    }
+
     List<Finding> problems() {
         return problems;
     }

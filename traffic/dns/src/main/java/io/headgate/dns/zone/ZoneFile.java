@@ -73,8 +73,15 @@ public final class ZoneFile {
      */
     public static Outcome read(DnsName apex, Text file, List<ResourceRecord> more, List<SteeredHost> hosts)
             throws IOException {
+        return read(apex, file, more, hosts, /* defaults= */ List.of());
+    }
+
+    /** Like {@link #read(DnsName, Text, List, List)}, with default records as in {@link Zone#of}. */
+    public static Outcome read(
+            DnsName apex, Text file, List<ResourceRecord> more, List<SteeredHost> hosts, List<ResourceRecord> defaults)
+            throws IOException {
         var reader = new ZoneFileParser(apex, file.octets());
         reader.read(file);
-        return reader.end(more, hosts);
+        return reader.end(more, hosts, defaults);
     }
 }

@@ -389,7 +389,7 @@ final class ZoneFileParser {
     }
 
     /** @param more records of the zone that are of no file */
-    Outcome end(List<ResourceRecord> more, List<SteeredHost> hosts) {
+    Outcome end(List<ResourceRecord> more, List<SteeredHost> hosts, List<ResourceRecord> defaults) {
         if (!unsigned.isEmpty()) {
             warnings.add(new Remark(
                     apex,
@@ -401,6 +401,7 @@ final class ZoneFileParser {
         }
         var compiler = new ZoneCompiler(apex, draft, hosts);
         more.forEach(compiler::add);
+        defaults.forEach(compiler::addDefault);
         List<RecordData> ofApex = draft.allData(draft.name(apex));
         Zone zone = problems.isEmpty() ? compiler.compile() : null;
         if (zone == null) {

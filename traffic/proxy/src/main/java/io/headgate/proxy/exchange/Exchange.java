@@ -28,6 +28,7 @@ import io.headgate.proxy.trace.StepRecorder;
 import io.headgate.proxy.upstream.TieTable;
 import io.headgate.proxy.upstream.TiedTraffic;
 import io.headgate.proxy.upstream.WorkerPool;
+import io.headgate.proxy.worker.AltSvc;
 import io.headgate.proxy.worker.DownstreamConnection;
 import io.headgate.proxy.worker.FilterChain;
 import io.headgate.proxy.worker.HttpWorkerListener;
@@ -74,6 +75,8 @@ public final class Exchange {
     private @Nullable FilteredRequest filtered;
     /** Those of the route and, after the response phase, of its filters. */
     private HeaderEdits responseEdits = HeaderEdits.NONE;
+    /** Null unless the response announces HTTP/3. */
+    private @Nullable AltSvc altSvc;
 
     /** Null unless a filter transforms the response's body. */
     private @Nullable TransformedBody transformed;
@@ -194,7 +197,8 @@ public final class Exchange {
         secure = client.client().isSecure();
         route = null;
         routeStats = null;
-        responseEdits = HeaderEdits.NONE;
+        altSvc = workerListener.altSvc(request, client);
+        responseEdits = altSvc == null ? HeaderEdits.NONE : altSvc.edits();
         status = 0;
         filtered = null;
         stickySplit = null;
@@ -273,7 +277,11 @@ public final class Exchange {
     void enter(Route found) {
         route = found;
         routeStats = worker.routeStats(found);
-        responseEdits = found.responseEdits();
+        responseEdits = responseEditsOf(found);
+    }
+
+    private HeaderEdits responseEditsOf(Route found) {
+        return altSvc == null ? found.responseEdits() : altSvc.before(found.responseEdits());
     }
 
     /** Replaces the route by its copy with the filters' edits of the request. */
@@ -593,7 +601,7 @@ public final class Exchange {
 
     /** Discards the edits of a response that is not going to be sent. */
     void discardResponse() {
-        responseEdits = Objects.requireNonNull(route).responseEdits();
+        responseEdits = responseEditsOf(Objects.requireNonNull(route));
     }
 
     /** Completes the filters of a route that the request leaves. */

@@ -26,6 +26,8 @@ public final class HttpWorkerListener {
     private long idleTimeoutNanos;
     private long bodyTimeoutNanos;
     private boolean isRemoved;
+    /** The announcement for the port of the latest request; null until one is needed. */
+    private @Nullable AltSvc altSvc;
 
     HttpWorkerListener(HttpListener listener, ListenerStats stats, NodeBudget connections) {
         this.listener = listener;
@@ -41,6 +43,7 @@ public final class HttpWorkerListener {
             head = new RequestHead(next.headLimits());
         }
         listener = next;
+        altSvc = null;
         headTimeoutNanos = next.timeouts().head().toNanos();
         idleTimeoutNanos = next.timeouts().idle().toNanos();
         bodyTimeoutNanos = next.timeouts().body().toNanos();
@@ -61,6 +64,18 @@ public final class HttpWorkerListener {
 
     public ListenerStats stats() {
         return stats;
+    }
+
+    /** Returns the announcement of HTTP/3 for the request that {@code connection} has just read, or null. */
+    public @Nullable AltSvc altSvc(RequestHead request, DownstreamConnection connection) {
+        if (listener.http3Streams() == 0 || !AltSvc.appliesTo(connection.client())) {
+            return null;
+        }
+        int port = AltSvc.portOf(request, connection);
+        if (altSvc == null || altSvc.port() != port) {
+            altSvc = new AltSvc(port);
+        }
+        return altSvc;
     }
 
     /** Returns the scratch object for parsing complete request heads. The next request overwrites it. */
