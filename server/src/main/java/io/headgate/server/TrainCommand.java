@@ -53,6 +53,8 @@ final class TrainCommand implements Callable<Integer> {
         Set<WarmUpFeature> features = EnumSet.allOf(WarmUpFeature.class);
         // Their work is in native libraries.
         features.removeAll(Set.of(WarmUpFeature.BROTLI, WarmUpFeature.ZSTD));
+        // Every node maps the whole cache, whether or not it uses QUIC.
+        features.remove(WarmUpFeature.HTTP3);
         if (!IoTransport.AUTO.servesLayer4()) {
             features.removeAll(Set.of(WarmUpFeature.TCP, WarmUpFeature.UDP));
         }

@@ -6,6 +6,7 @@ import io.headgate.base.Json;
 import io.headgate.cli.node.StatusText;
 import io.headgate.demo.LoopbackHttpServer;
 import io.headgate.fleet.membership.LocalConfigCopy;
+import io.headgate.server.SelfSignedCertificate;
 import io.headgate.server.testing.NodeProcess;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.torture.StorePrograms;
@@ -19,6 +20,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system-node")
 final class WarmUpProcessTest {
     private static final String ENDED = "warm-up: (finished|timed out) after [0-9.]+ s and [0-9]+ requests";
+
+    private static final String QUIC_CLASS = "\\S*[.](quic[.]|http3[.]|Http3WarmUp).*";
 
     /** Interpreted, the warm-up's least number of requests takes many times longer than a test's few. */
     private static final Map<String, String> SLOW = Map.of("JAVA_TOOL_OPTIONS", "-XX:-UseCompiler");
@@ -121,6 +125,86 @@ final class WarmUpProcessTest {
             // The option of one handover is not inherited by the next.
             assertThat(node.handOverAfterWarmUp().exitCode()).as(node.said()).isZero();
             assertThat(status()).containsPattern("warm-up (finished|timed-out): ");
+        }
+    }
+
+    private String https(boolean http3) throws Exception {
+        var _ = SelfSignedCertificate.write(directory.resolve("cert.pem"), directory.resolve("key.pem"), "localhost");
+        return """
+                listeners:
+                  web:
+                    bind: "127.0.0.1:%d"
+                    protocol: https
+                    http3: %b
+                    certificates: [{ cert: cert.pem, key: key.pem }]
+                hosts: { "*": { routes: [{ respond: { body: ok } }] } }
+                announce: 0s
+                drain: 0s
+                """.formatted(web, http3);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void aSuccessorWithHttp3WarmsItUpAndKeepsOnlyItsListenersUdpPort() throws Exception {
+        try (NodeProcess node = run(https(/* http3= */ true), Map.of(), "--warm-up-timeout", "5s")) {
+            node.await("ready:");
+
+            assertThat(node.handOverAfterWarmUp().exitCode()).as(node.said()).isZero();
+            node.awaitEndOfThoseBefore();
+
+            assertThat(node.said()).contains(": tls, http2, http3, respond\n").containsPattern(ENDED);
+            assertThat(udpPorts(node.now())).containsExactly(web);
+        }
+    }
+
+    private static List<Integer> udpPorts(ProcessHandle process) throws IOException {
+        Path proc = Path.of("/proc/" + process.pid());
+        List<String> open = new ArrayList<>();
+        try (var descriptors = Files.newDirectoryStream(proc.resolve("fd"))) {
+            for (Path descriptor : descriptors) {
+                try {
+                    open.add(Files.readSymbolicLink(descriptor).toString());
+                } catch (NoSuchFileException _) {
+                    // Closed meanwhile.
+                }
+            }
+        }
+        List<String> sockets = new ArrayList<>(Files.readAllLines(proc.resolve("net/udp")));
+        if (Files.exists(proc.resolve("net/udp6"))) {
+            sockets.addAll(Files.readAllLines(proc.resolve("net/udp6")));
+        }
+        return sockets.stream()
+                .map(line -> line.strip().split(" +", -1))
+                .filter(columns -> open.contains("socket:[" + columns[9] + "]"))
+                .map(columns -> Integer.parseInt(columns[1].substring(columns[1].indexOf(':') + 1), 16))
+                .toList();
+    }
+
+    @Test
+    void aWarmUpWithoutHttp3LoadsNoQuicCodec() throws Exception {
+        Path log = directory.resolve("classes");
+        Map<String, String> logging = Map.of("JAVA_TOOL_OPTIONS", "-Xlog:class+load:file=" + log + ":none");
+        try (NodeProcess node =
+                run(https(/* http3= */ false), logging, "--warm-up", "always", "--warm-up-timeout", "5m")) {
+            node.await("warm-up: started");
+            // This class is first used when the private proxy and all its clients exist.
+            Await.until(node::said, () -> Files.readString(log).contains(".WarmUpProgress "));
+
+            assertThat(Files.readAllLines(log)).noneMatch(line -> line.matches(QUIC_CLASS));
+        }
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void theTrainingRunOfTheAotCacheLoadsNoQuicCodec() throws Exception {
+        Path log = directory.resolve("classes");
+        Map<String, String> logging = Map.of("JAVA_TOOL_OPTIONS", "-Xlog:class+load:file=" + log + ":none");
+        try (var training = new NodeProcess(directory, logging, List.of("train", "--seconds", "5"))) {
+            training.now().onExit().get();
+
+            assertThat(Files.readAllLines(log))
+                    .anyMatch(line -> line.contains(".Http2WarmUpTraffic "))
+                    .noneMatch(line -> line.matches(QUIC_CLASS));
         }
     }
 

@@ -81,6 +81,9 @@ final class PrivateProxy {
         if (features.contains(WarmUpFeature.HTTP2)) {
             clients.add(new Http2WarmUpTraffic(tls("h2"), requests));
         }
+        if (features.contains(WarmUpFeature.HTTP3)) {
+            clients.add(new Http3WarmUpTraffic(proxy.localAddress(WarmUpConfig.QUIC), requests));
+        }
         if (features.contains(WarmUpFeature.TCP)) {
             clients.add(new Http1WarmUpTraffic(WarmUpConnection.to(proxy.localAddress(WarmUpConfig.TCP)), requests));
         }

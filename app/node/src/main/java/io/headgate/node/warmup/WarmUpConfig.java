@@ -29,6 +29,7 @@ final class WarmUpConfig {
     // Names of listeners.
     static final String HTTP = "http";
     static final String HTTPS = "https";
+    static final String QUIC = HTTPS + "/quic";
     static final String TCP = "tcp";
     static final String UDP = "udp";
 
@@ -77,7 +78,7 @@ final class WarmUpConfig {
     /** Returns the keys of a feature's route other than {@code match}, or null if it needs no route. */
     private static @Nullable String routeKeys(WarmUpFeature feature) {
         return switch (feature) {
-            case HTTP, TLS, HTTP2, TCP, UDP, DNS, DNS_RATE_LIMIT, ACCESS_LOG -> null;
+            case HTTP, TLS, HTTP2, HTTP3, TCP, UDP, DNS, DNS_RATE_LIMIT, ACCESS_LOG -> null;
             case ROUND_ROBIN, LEAST_REQUEST, PEAK_EWMA, RANDOM, MAGLEV, STICKY_COOKIE -> "pool: " + feature.code();
             case UPSTREAM_TLS, UPSTREAM_HTTP2 -> "pool: " + feature.code() + ", rewrite: { prefix: / }";
             case RATE_LIMIT, CONCURRENCY_LIMIT -> "pool: single, limits: [" + feature.code() + "]";
@@ -207,6 +208,9 @@ final class WarmUpConfig {
                 /* ciphers= */ List.of(),
                 /* groups= */ List.of(),
                 /* clientAuth= */ null);
-        return http.toBuilder().transport(tls).build();
+        return http.toBuilder()
+                .transport(tls)
+                .http3(features.contains(WarmUpFeature.HTTP3))
+                .build();
     }
 }

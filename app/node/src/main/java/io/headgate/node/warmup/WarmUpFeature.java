@@ -28,6 +28,7 @@ public enum WarmUpFeature {
     HTTP,
     TLS,
     HTTP2,
+    HTTP3,
     TCP,
     UDP,
     DNS,
@@ -87,6 +88,9 @@ public enum WarmUpFeature {
                 features.add(TLS);
                 if (http.http2()) {
                     features.add(HTTP2);
+                }
+                if (http.http3()) {
+                    features.add(HTTP3);
                 }
             }
             case ListenerConfig.Http _ -> features.add(HTTP);

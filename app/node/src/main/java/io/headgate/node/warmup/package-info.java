@@ -12,7 +12,7 @@
  * <p>C2 compiles only the branches and receiver types that it has seen, and deoptimizes when another one appears. The
  * traffic therefore varies as real traffic does, and uses real sockets and the node's transport. For the same reason
  * it leaves unused features out, and its clients and endpoints use no Netty channels: their handlers would enter the
- * type profiles of the proxy's pipelines.
+ * type profiles of the proxy's pipelines. The exception is the HTTP/3 client, because the JDK has no QUIC.
  *
  * <p>All threads of a warm-up inherit the low priority of its first thread, which an unprivileged process cannot raise
  * again. A warm-up must therefore start no thread that outlives it. That rules out virtual threads, and static files,

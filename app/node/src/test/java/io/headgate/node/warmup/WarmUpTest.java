@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.headgate.handover.InheritedSockets;
 import io.headgate.process.ThreadPriorities;
 import io.headgate.proxy.io.IoTransport;
+import io.headgate.proxy.stats.ListenerStats;
 import io.headgate.proxy.stats.ProxyStats;
 import io.headgate.proxy.stats.RouteStats;
 import io.headgate.testkit.Await;
@@ -23,6 +25,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
@@ -86,6 +89,29 @@ final class WarmUpTest {
                 .isEqualTo(4L * WarmUpTraffic.ROUND + 1);
     }
 
+    /** A handover would pass a UDP socket that is not connected to the next process, as a listener's. */
+    @Test
+    void http3ReachesTheRoutesAndItsClientHasNoSocketToHandOver() throws Exception {
+        List<Integer> before = InheritedSockets.ofThisProcess();
+        try (var resources = new WarmUpResources()) {
+            var proxy =
+                    new PrivateProxy(EnumSet.of(WarmUpFeature.TLS, WarmUpFeature.HTTP3), IoTransport.EPOLL, resources);
+            List<Integer> ofServers = InheritedSockets.ofThisProcess();
+            WarmUpTraffic http3 = resources.add(proxy.clients().getLast());
+            for (int i = 0; i < 9; i++) {
+                http3.round();
+            }
+
+            ListenerStats listener =
+                    Objects.requireNonNull(proxy.stats().listeners().get(WarmUpConfig.HTTPS));
+            assertThat(listener.http3Connections).isEqualTo(3);
+            assertThat(listener.http3Requests).isEqualTo(9L * WarmUpTraffic.ROUND);
+            assertThat(listener.http3Failures).isZero();
+            assertThat(InheritedSockets.ofThisProcess()).isSubsetOf(ofServers);
+        }
+        Await.until("the sockets to close", () -> before.containsAll(InheritedSockets.ofThisProcess()));
+    }
+
     @Test
     void everyFeatureHasAValidConfigurationOfItsOwn() throws Exception {
         for (WarmUpFeature feature : WarmUpFeature.values()) {
@@ -143,8 +169,10 @@ final class WarmUpTest {
         var run = new FutureTask<>(() -> warmUp.run(NO_LIMIT));
         Thread caller = Thread.ofPlatform().start(run);
         try {
-            Await.until("two rounds of each protocol", () -> warmUp.requests() >= 12L * WarmUpTraffic.ROUND);
-            assertThat(lowPriorityThreads()).contains("warm-up", "warm-up-stub");
+            Await.until("two rounds of each protocol", () -> warmUp.requests() >= 14L * WarmUpTraffic.ROUND);
+            assertThat(lowPriorityThreads())
+                    .contains("warm-up", "warm-up-stub")
+                    .anyMatch(name -> name.startsWith("warm-up-quic"));
         } finally {
             // It has no time limit, and its event loops would disturb later tests.
             caller.interrupt();
