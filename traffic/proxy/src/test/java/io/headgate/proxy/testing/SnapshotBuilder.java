@@ -25,6 +25,7 @@ import io.headgate.proxy.route.Route;
 import io.headgate.proxy.route.RouteAction;
 import io.headgate.proxy.route.RouteTracing;
 import io.headgate.proxy.route.VirtualHost;
+import io.headgate.proxy.tls.HostTls;
 import io.headgate.proxy.tls.ServerTls;
 import io.headgate.proxy.upstream.Pool;
 import io.headgate.proxy.upstream.UpstreamTls;
@@ -33,6 +34,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -82,6 +84,7 @@ public final class SnapshotBuilder {
     private @Nullable RouteTracing tracing;
     private Map<Integer, RouteAction.Respond> errorPages = Map.of();
     private RouteAction.@Nullable Redirect redirect;
+    private final Map<String, HostTls> hostTls = new HashMap<>(Map.of("*", HostTls.NONE));
     private final List<Special> specials = new ArrayList<>();
 
     /** A route of its own for some paths; without an action it leads to the pool. */
@@ -219,6 +222,12 @@ public final class SnapshotBuilder {
         return this;
     }
 
+    /** Adds a host with the same routes, or changes the TLS settings of one. The default host is {@code *}. */
+    public SnapshotBuilder host(String name, HostTls tls) {
+        hostTls.put(name, tls);
+        return this;
+    }
+
     public SnapshotBuilder headLimits(HeadLimits changed) {
         headLimits = changed;
         return this;
@@ -291,7 +300,9 @@ public final class SnapshotBuilder {
             routes.add(route(special.path().toString(), special, pool));
         }
         routes.add(route("all", new Special(new PathMatch.Prefix("/"), action, null), pool));
-        VirtualHost host = new VirtualHost("*", RouteTable.of(routes));
+        Map<String, VirtualHost> hosts = new HashMap<>();
+        hostTls.forEach((name, tls) ->
+                hosts.put(name, new VirtualHost(name, RouteTable.of(routes)).withTls(tls, /* newRedirect= */ null)));
         HttpListener listener = new HttpListener(
                 LISTENER,
                 bind,
@@ -306,7 +317,7 @@ public final class SnapshotBuilder {
                 trusted,
                 proxyProtocol ? ProxyHeaderPolicy.listed(trusted) : ProxyHeaderPolicy.OFF,
                 redirect,
-                HostTable.of(Map.of("*", host)),
+                HostTable.of(hosts),
                 /* externalPort= */ 0,
                 /* passthrough= */ null,
                 dropsUnderscores,
