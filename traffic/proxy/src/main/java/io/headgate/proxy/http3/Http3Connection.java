@@ -302,12 +302,13 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
     /** Counts bytes that have been read but not decoded; a negative number returns them. */
     void countUndecoded(long bytes) {
         undecodedBytes += bytes;
-        if (undecodedBytes > maxUndecodedBytes) {
+        if (bytes > 0 && undecodedBytes > maxUndecodedBytes) {
             fail(Http3ErrorCode.H3_EXCESSIVE_LOAD);
         }
     }
 
-    private void fail(Http3ErrorCode code) {
+    /** Closes the connection because of the client's error. */
+    void fail(Http3ErrorCode code) {
         countFailure();
         close(code);
     }

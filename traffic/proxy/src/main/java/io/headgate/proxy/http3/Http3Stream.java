@@ -22,6 +22,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.ChannelInputShutdownReadComplete;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http3.Http3DataFrame;
@@ -49,6 +50,9 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Downstre
     // After an early response, the rest of the request is discarded for as long as with HTTP/2.
     private static final long LINGER_TIME_NANOS = 30_000_000_000L;
     private static final long LINGER_TIMEOUT_NANOS = 3_000_000_000L;
+
+    /** An ordinary client may send a few reserved frames with a request, and end it with an empty one. */
+    private static final int FREE_OVERHEAD_FRAMES = 4;
 
     /** The methods that are forwarded before it is known whether they have a body. */
     private static final List<AsciiString> STREAMING_METHODS = List.of(
@@ -90,8 +94,8 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Downstre
     private long lingerUntilNanos;
     private long seenProgress;
 
-    /** The bytes that have been read since the last frame was decoded. */
-    private int undecodedBytes;
+    /** This stream's part of the connection's count. */
+    private long undecodedBytes;
 
     private boolean isHeadRequest;
     private boolean isGrpc;
@@ -108,13 +112,7 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Downstre
         worker = parent.worker;
         listener = parent.listener;
         exchange = new Exchange(worker, this);
-        channel.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
-            @Override
-            public void channelRead(ChannelHandlerContext context, Object data) {
-                undecoded(data instanceof ByteBuf bytes ? bytes.readableBytes() : 0);
-                context.fireChannelRead(data);
-            }
-        });
+        channel.pipeline().addFirst(new RawInput());
         output = new Http3Output(parent.transport, channel.pipeline().firstContext(), this);
     }
 
@@ -143,25 +141,61 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Downstre
         }
     }
 
-    private void undecoded(int bytes) {
+    /** Checks the stream's bytes before Netty decodes them. */
+    private final class RawInput extends ChannelInboundHandlerAdapter {
+        private final FrameScanner scanner = new FrameScanner();
+        private int freeFrames = FREE_OVERHEAD_FRAMES;
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object data) {
+            if (!isClosed && data instanceof ByteBuf bytes) {
+                freeFrames -= scanner.scan(bytes);
+                if (freeFrames < 0) {
+                    parent.charge(-freeFrames * Http2FloodLimiter.OVERHEAD_FRAME);
+                    freeFrames = 0;
+                }
+                undecoded(scanner.heldBytes());
+            }
+            if (isClosed) {
+                ReferenceCountUtil.release(data);
+            } else {
+                context.fireChannelRead(data);
+            }
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            // Otherwise the endpoint would get a truncated body as a complete one (RFC 9114, section 7.1).
+            if (event instanceof ChannelInputShutdownEvent && !isClosed && scanner.isWithinFrame()) {
+                fail(Http3ErrorCode.H3_FRAME_ERROR, "malformed-stream");
+                parent.fail(Http3ErrorCode.H3_FRAME_ERROR);
+            }
+            context.fireUserEventTriggered(event);
+        }
+    }
+
+    private void undecoded(long bytes) {
         if (!isClosed) {
-            undecodedBytes += bytes;
-            parent.countUndecoded(bytes);
+            long added = bytes - undecodedBytes;
+            undecodedBytes = bytes;
+            parent.countUndecoded(added);
         }
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object frame) {
-        undecoded(-undecodedBytes);
         if (isClosed) {
             ReferenceCountUtil.release(frame);
         } else if (frame instanceof Http3HeadersFrame headers) {
+            if (client == null && fields != null) {
+                // These are trailers, right behind the head.
+                start(/* hasBody= */ true);
+            }
             fields = headers.headers();
         } else if (frame instanceof Http3DataFrame data && data.content().isReadable()) {
             received(data.content());
         } else {
             ReferenceCountUtil.release(frame);
-            parent.charge(Http2FloodLimiter.OVERHEAD_FRAME);
         }
     }
 
@@ -169,7 +203,6 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Downstre
         if (client == null) {
             start(/* hasBody= */ true);
         }
-        parent.credit(Http2FloodLimiter.DATA);
         if (isClosed || !exchange.active()) {
             data.release();
         } else {
@@ -427,6 +460,8 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Downstre
     @Override
     public void sentEnd() {
         response = Response.SENT;
+        // A response pays for the client's control frames. A request's body must not, or one byte would pay for a reset.
+        parent.credit(Http2FloodLimiter.DATA);
         if (hasRequestEnded || isGrpc || parent.isDraining()) {
             close();
         } else {
@@ -532,8 +567,8 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Downstre
     }
 
     private void release(boolean hasResponse) {
-        undecoded(-undecodedBytes);
         isClosed = true;
+        parent.countUndecoded(-undecodedBytes);
         worker.wheel().remove(timer);
         parent.streamClosed(this, hasResponse);
     }

@@ -41,8 +41,11 @@ final class QuicCodec extends AbstractChannel {
     /** HTTP/3 needs three, and clients open reserved ones on purpose. */
     private static final int UNIDIRECTIONAL_STREAMS = 8;
 
-    /** Lets a client move a few times within one round trip. It also bounds the paths of a connection. */
-    private static final int CONNECTION_IDS = 4;
+    /**
+     * The limit of active connection IDs, which quiche also takes for that of a connection's paths. It never frees a
+     * path that the client has left, and drops the packets of any further one.
+     */
+    static final int MAX_PATHS = 16;
 
     /** Lets the application close an idle connection first, and tell the client. */
     private static final long IDLE_MARGIN_NANOS = 5_000_000_000L;
@@ -77,7 +80,7 @@ final class QuicCodec extends AbstractChannel {
                 .initialMaxStreamDataUnidirectional(STREAM_WINDOW_BYTES)
                 .initialMaxStreamsBidirectional(settings.streams())
                 .initialMaxStreamsUnidirectional(UNIDIRECTIONAL_STREAMS)
-                .activeConnectionIdLimit(CONNECTION_IDS)
+                .activeConnectionIdLimit(MAX_PATHS)
                 .activeMigration(true)
                 .pacing(true)
                 .localConnectionIdLength(ConnectionIds.ID_BYTES)

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A client's QUIC connection: its handshake, its address, and the moment at which it sends. Confined to one loop. */
 public final class QuicConnection {
+    /** A connection drains after this many, so that the client opens another while its requests can still move. */
+    private static final int MAX_MIGRATIONS = QuicCodec.MAX_PATHS / 2;
+
     private final QuicEndpoint endpoint;
     private final ProxyWorker worker;
     private final QuicAcceptor.Attempt attempt;
@@ -48,6 +51,7 @@ public final class QuicConnection {
     private @Nullable Throwable failure;
 
     private int minRoundTripMicros = SocketRoundTrip.UNKNOWN;
+    private int migrations;
     private long receivedNanos;
     private boolean isHeld;
     private boolean isClosed;
@@ -220,6 +224,9 @@ public final class QuicConnection {
             peer = address;
             listener().stats().quicMigrations++;
             application.migrated(address);
+            if (++migrations == MAX_MIGRATIONS) {
+                drain();
+            }
         }
     }
 

@@ -6,12 +6,18 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A NAT gateway on loopback for one client, whose outside address a test can change. Thread-safe. */
 public final class UdpForwarder implements AutoCloseable {
     private final InetSocketAddress server;
     private final DatagramSocket inside = new DatagramSocket(0, InetAddress.getLoopbackAddress());
+
+    /** They stay bound, so that the kernel does not assign one of their ports again. */
+    private final List<DatagramSocket> formers = new ArrayList<>();
+
     private volatile DatagramSocket outside;
     private volatile @Nullable SocketAddress client;
 
@@ -35,11 +41,10 @@ public final class UdpForwarder implements AutoCloseable {
         return (InetSocketAddress) inside.getLocalSocketAddress();
     }
 
-    /** Closes the outside socket, and returns the address of its successor, which has a new port on {@code source}. */
+    /** Moves to a new port on {@code source}, and returns it. Datagrams for earlier addresses are dropped. */
     public synchronized InetSocketAddress rebind(InetAddress source) throws IOException {
-        DatagramSocket former = outside;
+        formers.add(outside);
         outside = open(source);
-        former.close();
         return (InetSocketAddress) outside.getLocalSocketAddress();
     }
 
@@ -47,8 +52,10 @@ public final class UdpForwarder implements AutoCloseable {
         var socket = new DatagramSocket(0, source);
         socket.connect(server);
         forward(socket, packet -> {
-            packet.setSocketAddress(client);
-            inside.send(packet);
+            if (socket.equals(outside)) {
+                packet.setSocketAddress(client);
+                inside.send(packet);
+            }
         });
         return socket;
     }
@@ -72,5 +79,6 @@ public final class UdpForwarder implements AutoCloseable {
     public synchronized void close() {
         inside.close();
         outside.close();
+        formers.forEach(DatagramSocket::close);
     }
 }

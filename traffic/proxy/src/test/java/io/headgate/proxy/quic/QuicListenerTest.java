@@ -1,0 +1,189 @@
+package io.headgate.proxy.quic;
+
+import static io.headgate.proxy.testing.Http3Fixture.https;
+import static io.headgate.proxy.testing.Http3Fixture.quicAddress;
+import static io.headgate.proxy.testing.RunningProxy.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import io.headgate.proxy.filter.FilterResult;
+import io.headgate.proxy.stats.ListenerStats;
+import io.headgate.proxy.testing.ClientStream;
+import io.headgate.proxy.testing.Http3Fixture;
+import io.headgate.proxy.testing.RawHttp3Connection;
+import io.headgate.proxy.testing.RunningProxy;
+import io.headgate.proxy.testing.ScriptedEndpoint;
+import io.headgate.proxy.testing.SnapshotBuilder;
+import io.headgate.proxy.testing.StreamClient;
+import io.headgate.proxy.testing.UdpForwarder;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/** Tests the UDP side of an HTTPS listener with four workers. */
+@EnabledOnOs(OS.LINUX)
+final class QuicListenerTest {
+    private static final InetAddress OTHER_LOOPBACK = InetAddress.ofLiteral("127.0.0.2");
+
+    @AutoClose
+    private final RunningProxy proxy = RunningProxy.withExactly(4);
+
+    @AutoClose
+    private final ScriptedEndpoint endpoint = ScriptedEndpoint.echoingHeads();
+
+    private final SnapshotBuilder configuration = https(endpoint.address());
+
+    QuicListenerTest() throws IOException {}
+
+    private RawHttp3Connection connect() throws IOException {
+        return RawHttp3Connection.to(quicAddress(proxy));
+    }
+
+    private void assertServesANewConnection() throws IOException {
+        try (RawHttp3Connection client = connect()) {
+            assertThat(client.get("/").awaitComplete().status()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void connectionsAreServedAndCountedWithoutARetry() throws IOException {
+        proxy.serve(configuration);
+
+        for (int i = 0; i < 8; i++) {
+            assertServesANewConnection();
+        }
+
+        await("the connections to close", () -> proxy.listenerStats().open() == 0);
+        ListenerStats stats = proxy.listenerStats();
+        assertThat(List.of(stats.accepted, stats.http3Connections, stats.requests, stats.http3Requests))
+                .containsOnly(8L);
+        assertThat(List.of(stats.quicRetries, stats.http3Failures, stats.tlsFailures()))
+                .containsOnly(0L);
+    }
+
+    @Test
+    void aClientWithoutAPlaceForAnUnvalidatedHandshakeGetsARetry() throws IOException {
+        // A quarter of the connections may be unvalidated.
+        proxy.serve(configuration.maxConnections(3));
+
+        assertServesANewConnection();
+
+        assertThat(proxy.listenerStats().quicRetries).isPositive();
+        assertThat(proxy.listenerStats().http3Connections).isEqualTo(1);
+    }
+
+    @Test
+    void aConnectionFollowsItsClientAndLaterRequestsHaveTheNewAddress() throws IOException {
+        List<InetSocketAddress> peers = new CopyOnWriteArrayList<>();
+        proxy.serve(configuration.filters(request -> {
+            peers.add(request.peerAddress());
+            return FilterResult.CONTINUE;
+        }));
+        try (var gateway = new UdpForwarder(quicAddress(proxy));
+                var client = RawHttp3Connection.to(gateway.address())) {
+            client.get("/").awaitComplete();
+            ClientStream upload = client.begin("POST", "/");
+            await("the upload to start", () -> peers.size() == 2);
+
+            // The kernel picks a worker's socket by the client's port, so most of these reach another worker.
+            for (int moves = 1; moves <= 7; moves++) {
+                InetSocketAddress moved = gateway.rebind(moves % 2 == 0 ? InetAddress.getLoopbackAddress() : OTHER_LOOPBACK);
+                upload.send("x");
+                long expected = moves;
+                await("migration " + moves, () -> proxy.listenerStats().quicMigrations == expected);
+
+                assertThat(client.get("/").text().lines()).contains("x-forwarded-for: " + moved.getHostString());
+                assertThat(peers.getLast()).isEqualTo(moved);
+            }
+
+            assertThat(upload.finish("").text().lines()).contains("x-forwarded-for: 127.0.0.1");
+            assertThat(endpoint.requests().getLast().body()).isEqualTo("x".repeat(7));
+            assertThat(proxy.listenerStats().http3Connections).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aConnectionDrainsBeforeItRunsOutOfPaths() throws IOException {
+        proxy.serve(configuration);
+        try (var gateway = new UdpForwarder(quicAddress(proxy));
+                var client = RawHttp3Connection.to(gateway.address())) {
+            client.get("/").awaitComplete();
+            ClientStream upload = client.begin("POST", "/");
+
+            for (int moves = 1; moves < QuicCodec.MAX_PATHS; moves++) {
+                gateway.rebind(OTHER_LOOPBACK);
+                upload.send("x");
+                long expected = moves;
+                await("migration " + moves, () -> proxy.listenerStats().quicMigrations == expected);
+            }
+
+            assertThat(upload.finish("").awaitComplete().status()).isEqualTo(200);
+            assertThat(client.goAways()).isNotEmpty();
+        }
+    }
+
+    @Test
+    void aWildcardListenerRepliesFromTheAddressThatTheClientUsed() throws IOException {
+        List<InetSocketAddress> locals = new CopyOnWriteArrayList<>();
+        proxy.serve(configuration.bind(new InetSocketAddress(0)).filters(request -> {
+            locals.add(request.listenerAddress());
+            return FilterResult.CONTINUE;
+        }));
+
+        for (InetAddress address : List.of(OTHER_LOOPBACK, InetAddress.getLoopbackAddress())) {
+            var server = new InetSocketAddress(address, quicAddress(proxy).getPort());
+            try (var client = RawHttp3Connection.to(server)) {
+                client.get("/").awaitComplete();
+            }
+            assertThat(locals.getLast()).isEqualTo(server);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aReloadSwitchesHttp3OnAndOffAndCompletesItsRequests() throws IOException {
+        proxy.serve(configuration.http3(0));
+        try (StreamClient tcp = StreamClient.Version.HTTP_2.connect(proxy.proxy())) {
+            InetSocketAddress address = quicAddress(proxy.serve(configuration.http3(Http3Fixture.STREAMS)));
+            try (RawHttp3Connection client = connect()) {
+                ClientStream upload = client.begin("POST", "/");
+                Http3Fixture.awaitStreams(proxy, 1);
+
+                proxy.serve(configuration.http3(0));
+
+                await("GOAWAY", () -> !client.goAways().isEmpty());
+                assertThatIOException().isThrownBy(() -> RawHttp3Connection.to(address));
+                assertThat(upload.finish("x").awaitComplete().status()).isEqualTo(200);
+                client.awaitClose();
+            }
+            proxy.serve(configuration.http3(Http3Fixture.STREAMS));
+            assertServesANewConnection();
+            assertThat(tcp.get("/").status()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void handshakesGiveRoundTripSamples() throws IOException {
+        List<InetAddress> sampled = new CopyOnWriteArrayList<>();
+        proxy.serve(configuration).proxy().measureHandshakes((client, micros) -> {
+            if (micros > 0) {
+                sampled.add(client);
+            }
+        });
+
+        // One connection in 16 is sampled.
+        for (int i = 0; i < 1000 && sampled.isEmpty(); i++) {
+            assertServesANewConnection();
+        }
+
+        assertThat(sampled).containsOnly(InetAddress.getLoopbackAddress());
+    }
+}
