@@ -29,6 +29,7 @@ import io.headgate.proxy.stats.RoundTripObserver;
 import io.headgate.proxy.stats.RouteStats;
 import io.headgate.proxy.stats.TlsRejection;
 import io.headgate.proxy.tls.ManagedCertificates;
+import io.headgate.proxy.tls.SessionTickets;
 import io.headgate.proxy.trace.RequestWatcher;
 import io.headgate.proxy.trace.TracePlan;
 import io.headgate.proxy.upstream.SharedPools;
@@ -108,6 +109,8 @@ public final class Proxy implements AutoCloseable {
     private final Object certificatesLock = new Object();
     /** Null until it is first requested. Guarded by {@link #certificatesLock}. */
     private @Nullable ManagedCertificates managedCertificates;
+    /** Null until it is first requested. Guarded by {@link #certificatesLock}. */
+    private @Nullable SessionTickets sessionTickets;
 
     /**
      * @param workers the number of event loops, {@code 1..}; each is one thread
@@ -171,6 +174,18 @@ public final class Proxy implements AutoCloseable {
                 managedCertificates = created;
             }
             return managedCertificates;
+        }
+    }
+
+    /** Returns the session ticket keys, which all listeners use from then on instead of the TLS library's own. */
+    public SessionTickets sessionTickets() {
+        synchronized (certificatesLock) {
+            if (sessionTickets == null) {
+                var created = new SessionTickets();
+                workers.forEach(worker -> worker.use(created));
+                sessionTickets = created;
+            }
+            return sessionTickets;
         }
     }
 

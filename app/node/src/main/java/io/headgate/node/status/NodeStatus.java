@@ -29,6 +29,7 @@ import io.headgate.delivery.node.DeliveryRow;
 import io.headgate.drill.run.ReadinessStatus;
 import io.headgate.fleet.membership.SharedConfigRow;
 import io.headgate.fleet.secrets.SealingKeyStatus;
+import io.headgate.fleet.tickets.TicketKeyStatus;
 import io.headgate.kubernetes.node.KubernetesRow;
 import io.headgate.member.backup.BackupRow;
 import io.headgate.node.anycast.AnycastRow;
@@ -210,6 +211,10 @@ public record NodeStatus(
                             "sealingKeys",
                             "Keys that encrypt private keys and signing secrets in the store.",
                             SealingKeyStatus.RELATION),
+                    reportedPart(
+                            "sessionTickets",
+                            "Key that protects new TLS session tickets; null if no listener terminates TLS.",
+                            TicketKeyStatus.RELATION),
                     reportedRows("authenticators", "Authenticators of the configuration.", AuthenticatorRow.RELATION),
                     part(
                             "predecessor",

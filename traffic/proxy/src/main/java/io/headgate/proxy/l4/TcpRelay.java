@@ -482,6 +482,7 @@ public final class TcpRelay extends TimerWheel.Timer
                 reader.takeRest(),
                 reader.serverName(),
                 worker.managedCertificates(),
+                worker.sessionTickets(),
                 destinationAddress().getAddress(),
                 worker.allocator())) {
             case TcpTermination.Start.Handshake started -> {

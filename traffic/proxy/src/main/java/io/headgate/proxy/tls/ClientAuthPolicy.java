@@ -17,6 +17,7 @@ public final class ClientAuthPolicy {
     private final List<X509Certificate> caCertificates;
     private final List<X509CRL> crls;
     private final ClientChainVerifier verifier;
+    private final byte[] digest;
 
     /**
      * The settings of a policy. Hosts with equal settings can share a connection.
@@ -31,6 +32,7 @@ public final class ClientAuthPolicy {
         this.caCertificates = List.copyOf(caCertificates);
         this.crls = List.copyOf(crls);
         verifier = new ClientChainVerifier(this.caCertificates, id.crl() == null ? null : this.crls, id.verifyDepth());
+        digest = SessionScope.digestOf(id, this.caCertificates, this.crls);
     }
 
     /** Returns {@code before} if nothing has changed, so that sessions and verified connections stay valid. */
@@ -47,6 +49,11 @@ public final class ClientAuthPolicy {
 
     public Id id() {
         return id;
+    }
+
+    /** Returns a digest of the settings and of the files' contents. */
+    byte[] digest() {
+        return digest.clone();
     }
 
     List<X509Certificate> caCertificates() {

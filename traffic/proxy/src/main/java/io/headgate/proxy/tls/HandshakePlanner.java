@@ -23,6 +23,7 @@ public final class HandshakePlanner {
     private final Supplier<ServerNameTable> currentNames;
     private final Function<String, @Nullable HostTls> hosts;
     private final @Nullable ManagedCertificates managed;
+    private final @Nullable SessionTickets tickets;
     private final InetAddress local;
 
     /** The response to a ClientHello. */
@@ -32,7 +33,8 @@ public final class HandshakePlanner {
                 ServerCertificate certificate,
                 TlsParameters parameters,
                 @Nullable ClientAuthPolicy clientAuth,
-                CertificateScope scope)
+                CertificateScope scope,
+                @Nullable SessionTickets tickets)
                 implements Plan {}
 
         /** Continue the handshake of a TLS-ALPN-01 challenge, and then close the connection. */
@@ -50,17 +52,20 @@ public final class HandshakePlanner {
      * @param currentNames returns the listener's table at the time of a request
      * @param hosts returns the settings of the listener's host for a name, or null if the name selects none
      * @param managed null if the node manages no certificates
+     * @param tickets null to let the TLS library generate the ticket keys
      */
     public HandshakePlanner(
             ServerTls tls,
             Supplier<ServerNameTable> currentNames,
             Function<String, @Nullable HostTls> hosts,
             @Nullable ManagedCertificates managed,
+            @Nullable SessionTickets tickets,
             InetAddress local) {
         this.tls = tls;
         this.currentNames = currentNames;
         this.hosts = hosts;
         this.managed = managed;
+        this.tickets = tickets;
         this.local = local;
     }
 
@@ -83,7 +88,7 @@ public final class HandshakePlanner {
         ManagedCertificates.Match match = managed.find(canonical);
         if (match != null) {
             var scope = serverName == null ? CertificateScope.ANY : new CertificateScope.Managed(match.name());
-            return new Plan.Serve(match.certificate(), tls.parameters(), clientAuth, scope);
+            return new Plan.Serve(match.certificate(), tls.parameters(), clientAuth, scope, tickets);
         }
         Plan fallback = own(requested, hasSni, sni, named, offer, clientAuth);
         boolean isMissing =
@@ -118,7 +123,7 @@ public final class HandshakePlanner {
             return certificate == null
                     ? new Plan.Reject(TlsRejection.UNRECOGNIZED_NAME)
                     : new Plan.Serve(
-                            certificate, tls.parameters(), clientAuth, new CertificateScope.ByName(currentNames, sni));
+                            certificate, tls.parameters(), clientAuth, new CertificateScope.ByName(currentNames, sni), tickets);
         }
         if (!tls.hasFiles()) {
             return new Plan.Reject(TlsRejection.UNRECOGNIZED_NAME);
@@ -130,7 +135,7 @@ public final class HandshakePlanner {
         } else {
             scope = hasSni ? new CertificateScope.FromFile(tls.selector(), index) : CertificateScope.ANY;
         }
-        return new Plan.Serve(tls.file(index), tls.parameters(), clientAuth, scope);
+        return new Plan.Serve(tls.file(index), tls.parameters(), clientAuth, scope, tickets);
     }
 
     private @Nullable String defaultName() {

@@ -2,9 +2,13 @@ package io.headgate.proxy.tls;
 
 import io.headgate.pki.CertifiedKey;
 import io.netty.handler.codec.quic.BoringSSLContextOption;
+import io.netty.handler.codec.quic.QuicSslContext;
 import io.netty.handler.codec.quic.QuicSslContextBuilder;
+import io.netty.handler.codec.quic.SslSessionTicketKey;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SessionIdContextBuilder;
 import io.netty.handler.ssl.SslContext;
+import java.lang.invoke.MethodHandles;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -35,7 +39,32 @@ final class QuicContexts {
         if (clientAuth != null) {
             builder.clientAuth(clientAuth.id().isRequired() ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL);
         }
+        setSessionIdContext(builder, new SessionScope(/* isQuic= */ true, key, parameters, clientAuth));
         return builder.build();
+    }
+
+    /** A ticket contains this value. Netty's default differs in each process, and its QUIC builder has no setter. */
+    private static void setSessionIdContext(QuicSslContextBuilder builder, SessionScope scope) {
+        try {
+            var context = (SessionIdContextBuilder)
+                    MethodHandles.privateLookupIn(QuicSslContextBuilder.class, MethodHandles.lookup())
+                            .findVarHandle(
+                                    QuicSslContextBuilder.class,
+                                    "sessionIdContextBuilder",
+                                    SessionIdContextBuilder.class)
+                            .get(builder);
+            context.setSessionIdContextOverride(scope.digest());
+        } catch (ReflectiveOperationException _) {
+            // The field is inaccessible on the module path. Sessions then resume only with this context.
+        }
+    }
+
+    static void useTicketKeys(SslContext context, List<SessionTickets.Key> keys) {
+        ((QuicSslContext) context)
+                .sessionContext()
+                .setTicketKeys(keys.stream()
+                        .map(key -> new SslSessionTicketKey(key.name(), key.hmac(), key.aes()))
+                        .toArray(SslSessionTicketKey[]::new));
     }
 
     private static final class RecordingTrust extends ServerContexts.ClientTrust {

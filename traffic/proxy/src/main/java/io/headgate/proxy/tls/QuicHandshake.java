@@ -113,7 +113,7 @@ public sealed interface QuicHandshake {
     private static QuicHandshake accept(Plan.Serve plan, @Nullable String serverName) {
         try {
             var engine = (QuicSslEngine) plan.certificate()
-                    .quicContext(plan.parameters(), plan.clientAuth())
+                    .quicContext(plan.parameters(), plan.clientAuth(), plan.tickets())
                     .newEngine(ByteBufAllocator.DEFAULT);
             return new Accepted(plan, engine, serverName);
         } catch (SSLException e) {

@@ -8,6 +8,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -30,15 +31,20 @@ final class ServerCertificate {
 
     private record Use(TlsParameters parameters, ClientAuthPolicy.@Nullable Id clientAuth, boolean isQuic) {}
 
-    private record Cached(@Nullable ClientAuthPolicy version, SslContext context) {}
+    /** @param tickets the source of the context's ticket keys; null while the TLS library generates them */
+    private record Cached(@Nullable ClientAuthPolicy version, SslContext context, @Nullable SessionTickets tickets) {}
 
     ServerCertificate(Supplier<CertifiedKey> source) {
         this.source = source;
     }
 
-    SslHandler newHandler(ByteBufAllocator allocator, TlsParameters parameters, @Nullable ClientAuthPolicy clientAuth)
+    SslHandler newHandler(
+            ByteBufAllocator allocator,
+            TlsParameters parameters,
+            @Nullable ClientAuthPolicy clientAuth,
+            @Nullable SessionTickets tickets)
             throws SSLException {
-        SslContext context = retainContext(parameters, clientAuth);
+        SslContext context = retainContext(parameters, clientAuth, tickets);
         try {
             return context.newHandler(allocator);
         } finally {
@@ -47,9 +53,13 @@ final class ServerCertificate {
     }
 
     /** Returns an engine that the caller must release. */
-    SSLEngine newEngine(ByteBufAllocator allocator, TlsParameters parameters, @Nullable ClientAuthPolicy clientAuth)
+    SSLEngine newEngine(
+            ByteBufAllocator allocator,
+            TlsParameters parameters,
+            @Nullable ClientAuthPolicy clientAuth,
+            @Nullable SessionTickets tickets)
             throws SSLException {
-        SslContext context = retainContext(parameters, clientAuth);
+        SslContext context = retainContext(parameters, clientAuth, tickets);
         try {
             return context.newEngine(allocator);
         } finally {
@@ -58,30 +68,49 @@ final class ServerCertificate {
     }
 
     /** Returns a context that the caller must release. */
-    SslContext retainContext(TlsParameters parameters, @Nullable ClientAuthPolicy clientAuth) throws SSLException {
-        return retain(
-                new Use(parameters, clientAuth == null ? null : clientAuth.id(), /* isQuic= */ false), clientAuth);
+    SslContext retainContext(
+            TlsParameters parameters, @Nullable ClientAuthPolicy clientAuth, @Nullable SessionTickets tickets)
+            throws SSLException {
+        var use = new Use(parameters, clientAuth == null ? null : clientAuth.id(), /* isQuic= */ false);
+        return retain(use, clientAuth, tickets);
     }
 
     /** Returns a context for QUIC, which the garbage collector frees. */
-    SslContext quicContext(TlsParameters parameters, @Nullable ClientAuthPolicy clientAuth) throws SSLException {
-        return retain(new Use(parameters, clientAuth == null ? null : clientAuth.id(), /* isQuic= */ true), clientAuth);
+    SslContext quicContext(
+            TlsParameters parameters, @Nullable ClientAuthPolicy clientAuth, @Nullable SessionTickets tickets)
+            throws SSLException {
+        var use = new Use(parameters, clientAuth == null ? null : clientAuth.id(), /* isQuic= */ true);
+        return retain(use, clientAuth, tickets);
     }
 
     @SuppressWarnings("ReferenceEquality") // an instance of a policy is one version of it
-    private synchronized SslContext retain(Use use, @Nullable ClientAuthPolicy clientAuth) throws SSLException {
+    private synchronized SslContext retain(
+            Use use, @Nullable ClientAuthPolicy clientAuth, @Nullable SessionTickets tickets) throws SSLException {
         Cached cached = contexts.get(use);
         if (cached != null && cached.version() == clientAuth) {
+            // A configuration creates its first context before a proxy serves it.
+            if (tickets != null && cached.tickets() == null) {
+                manage(cached.context(), use, clientAuth, tickets);
+                contexts.put(use, new Cached(clientAuth, cached.context(), tickets));
+            }
             return ReferenceCountUtil.retain(cached.context());
         }
         SslContext context = create(use, clientAuth);
+        if (tickets != null) {
+            manage(context, use, clientAuth, tickets);
+        }
         if (!isRetired) {
-            contexts.put(use, new Cached(clientAuth, ReferenceCountUtil.retain(context)));
+            contexts.put(use, new Cached(clientAuth, ReferenceCountUtil.retain(context), tickets));
         }
         if (cached != null) {
             ReferenceCountUtil.release(cached.context());
         }
         return context;
+    }
+
+    private void manage(SslContext context, Use use, @Nullable ClientAuthPolicy clientAuth, SessionTickets tickets) {
+        tickets.manage(
+                context, new SessionScope(use.isQuic(), Objects.requireNonNull(key), use.parameters(), clientAuth));
     }
 
     private SslContext create(Use use, @Nullable ClientAuthPolicy clientAuth) throws SSLException {

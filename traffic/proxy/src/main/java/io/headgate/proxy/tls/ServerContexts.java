@@ -6,7 +6,7 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSslCachingX509KeyManagerFactory;
 import io.netty.handler.ssl.OpenSslCertificateException;
 import io.netty.handler.ssl.OpenSslContextOption;
-import io.netty.handler.ssl.OpenSslSessionContext;
+import io.netty.handler.ssl.OpenSslServerSessionContext;
 import io.netty.handler.ssl.OpenSslSessionTicketKey;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -27,7 +27,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** Builds Netty's server contexts. Each has its own session cache and ticket keys. */
+/** Builds Netty's server contexts. Each has its own session cache, and its own ticket keys until it is given some. */
 final class ServerContexts {
     private static final String[] MODERN = {"TLSv1.3"};
     private static final String[] COMPATIBLE = {"TLSv1.3", "TLSv1.2"};
@@ -46,6 +46,7 @@ final class ServerContexts {
                         provider == SslProvider.OPENSSL ? new OpenSslCachingX509KeyManagerFactory(keys) : keys)
                 .trustManager(new ClientTrust(clientAuth))
                 .sslProvider(provider)
+                .sessionTimeout(SessionScope.TLS_1_2_LIFETIME_SECONDS)
                 .protocols(parameters.minVersion() == ServerTls.MinVersion.TLS_1_3 ? MODERN : COMPATIBLE);
         if (!parameters.protocols().isEmpty()) {
             builder.applicationProtocolConfig(Alpn.offer(parameters.protocols().toArray(String[]::new)));
@@ -60,17 +61,24 @@ final class ServerContexts {
             }
             builder.option(OpenSslContextOption.GROUPS, parameters.groups().toArray(String[]::new));
         }
-        if (clientAuth == null) {
-            return builder.build();
+        if (clientAuth != null) {
+            builder.clientAuth(clientAuth.id().isRequired() ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL);
         }
-        SslContext context = builder.clientAuth(clientAuth.id().isRequired() ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL)
-                .build();
-        if (context.sessionContext() instanceof OpenSslSessionContext sessions) {
-            // TLS 1.3 resumes only with tickets, and these handshakes are the most expensive. Without keys, BoringSSL
-            // generates and rotates its own.
-            sessions.setTicketKeys(new OpenSslSessionTicketKey[0]);
+        SslContext context = builder.build();
+        if (context.sessionContext() instanceof OpenSslServerSessionContext sessions) {
+            // A ticket contains this value, and Netty's default differs in each process.
+            sessions.setSessionIdContext(new SessionScope(/* isQuic= */ false, key, parameters, clientAuth).digest());
         }
         return context;
+    }
+
+    /** Does nothing with the JDK's TLS, which cannot be given keys. */
+    static void useTicketKeys(SslContext context, List<SessionTickets.Key> keys) {
+        if (context.sessionContext() instanceof OpenSslServerSessionContext sessions) {
+            sessions.setTicketKeys(keys.stream()
+                    .map(key -> new OpenSslSessionTicketKey(key.name(), key.hmac(), key.aes()))
+                    .toArray(OpenSslSessionTicketKey[]::new));
+        }
     }
 
     static KeyManagerFactory factoryOf(CertifiedKey key) {

@@ -64,7 +64,7 @@ public final class ServerTls {
      *
      * @param keys in order of preference, see {@link CertificateSelector}; empty to serve only managed certificates
      * @param clientAuth the policy of handshakes whose name selects no host
-     * @param before the listener's previous configuration; unchanged certificates keep their resumable sessions
+     * @param before the listener's previous configuration; unchanged certificates keep their contexts
      * @throws IOException if the TLS library rejects the parameters
      */
     @SuppressWarnings("ReferenceEquality") // an instance of a policy is one version of it
@@ -99,7 +99,7 @@ public final class ServerTls {
         ReferenceCountUtil.release(
                 files.isEmpty()
                         ? ServerContexts.create(throwawayKey(), parameters, /* clientAuth= */ null)
-                        : files.getFirst().retainContext(parameters, /* clientAuth= */ null));
+                        : files.getFirst().retainContext(parameters, /* clientAuth= */ null, /* tickets= */ null));
         var selector =
                 CertificateSelector.of(keys.stream().map(CertifiedKey::leaf).toList());
         return new ServerTls(

@@ -45,15 +45,17 @@ public record TcpTermination(ServerTls tls, Set<String> managedNames) {
      * @param received the client's bytes so far, which start with its ClientHello
      * @param serverName its SNI name; empty for none
      * @param managed null if the node manages no certificates
+     * @param tickets null to let the TLS library generate the ticket keys
      * @param local the address that the client has connected to
      */
     public Start start(
             byte[] received,
             String serverName,
             @Nullable ManagedCertificates managed,
+            @Nullable SessionTickets tickets,
             InetAddress local,
             ByteBufAllocator allocator) {
-        Plan plan = new HandshakePlanner(tls, tls::names, this::settingsOf, managed, local)
+        Plan plan = new HandshakePlanner(tls, tls::names, this::settingsOf, managed, tickets, local)
                 .plan(
                         serverName.isEmpty() ? null : serverName.toLowerCase(Locale.ROOT),
                         ClientHelloOffer.readRecords(received));
@@ -74,15 +76,15 @@ public record TcpTermination(ServerTls tls, Set<String> managedNames) {
 
     private static Start follow(Plan plan, byte[] received, ByteBufAllocator allocator) throws SSLException {
         return switch (plan) {
-            case Plan.Serve(var certificate, var parameters, var clientAuth, var _) ->
+            case Plan.Serve(var certificate, var parameters, var clientAuth, var _, var tickets) ->
                 new Start.Handshake(
-                        new TlsStream(certificate.newEngine(allocator, parameters, clientAuth), received),
+                        new TlsStream(certificate.newEngine(allocator, parameters, clientAuth, tickets), received),
                         clientAuth,
                         /* isChallenge= */ false);
             case Plan.Challenge(var certificate) ->
                 new Start.Handshake(
                         new TlsStream(
-                                certificate.newEngine(allocator, TlsParameters.ALPN_CHALLENGE, /* clientAuth= */ null),
+                                certificate.newEngine(allocator, TlsParameters.ALPN_CHALLENGE, /* clientAuth= */ null, /* tickets= */ null),
                                 received),
                         /* clientAuth= */ null,
                         /* isChallenge= */ true);

@@ -34,6 +34,7 @@ import io.headgate.proxy.stats.ProxyStats;
 import io.headgate.proxy.stats.RoundTripObserver;
 import io.headgate.proxy.stats.RouteStats;
 import io.headgate.proxy.tls.ManagedCertificates;
+import io.headgate.proxy.tls.SessionTickets;
 import io.headgate.proxy.trace.RequestWatcher;
 import io.headgate.proxy.trace.TracePlan;
 import io.headgate.proxy.upstream.ConnectionFactory;
@@ -147,6 +148,9 @@ public final class ProxyWorker {
 
     /** Null until the node manages certificates. Written once by {@code Proxy}, on any thread. */
     private volatile @Nullable ManagedCertificates managedCertificates;
+
+    /** Null until the node has session ticket keys. Written once by {@code Proxy}, on any thread. */
+    private volatile @Nullable SessionTickets sessionTickets;
 
     private long connectionErrors;
     private @Nullable AccessLogWriter accessLog;
@@ -305,6 +309,15 @@ public final class ProxyWorker {
     /** Makes this worker's listeners serve these certificates and challenges. Any thread may call this. */
     public void serve(ManagedCertificates certificates) {
         managedCertificates = certificates;
+    }
+
+    public @Nullable SessionTickets sessionTickets() {
+        return sessionTickets;
+    }
+
+    /** Makes this worker's listeners use these session ticket keys. Any thread may call this. */
+    public void use(SessionTickets tickets) {
+        sessionTickets = tickets;
     }
 
     public ByteBufAllocator allocator() {

@@ -61,6 +61,7 @@ final class HandshakePlannerTest {
                         tls::names,
                         _ -> new HostTls(/* hasIssuer= */ true, /* clientAuth= */ null),
                         managed,
+                        /* tickets= */ null,
                         InetAddress.ofLiteral(ADDRESS))
                 .plan(serverName, ClientHelloOffer.UNKNOWN);
     }

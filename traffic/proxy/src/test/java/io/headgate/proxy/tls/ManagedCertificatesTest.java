@@ -46,9 +46,9 @@ final class ManagedCertificatesTest {
         managed.put(NAME, () -> key);
         ServerCertificate first = Objects.requireNonNull(managed.find(NAME)).certificate();
         TlsParameters parameters = TlsParameters.ALPN_CHALLENGE;
-        var context = (ReferenceCounted) first.retainContext(parameters, /* clientAuth= */ null);
+        var context = (ReferenceCounted) first.retainContext(parameters, /* clientAuth= */ null, /* tickets= */ null);
         context.release();
-        SslHandler connection = first.newHandler(ByteBufAllocator.DEFAULT, parameters, /* clientAuth= */ null);
+        SslHandler connection = first.newHandler(ByteBufAllocator.DEFAULT, parameters, /* clientAuth= */ null, /* tickets= */ null);
 
         managed.put(NAME, () -> key);
         assertThat(context.refCnt()).isEqualTo(1);
@@ -56,7 +56,7 @@ final class ManagedCertificatesTest {
         assertThat(context.refCnt()).isZero();
 
         // A handshake may have selected the certificate just before its renewal.
-        ReferenceCountUtil.release(first.newHandler(ByteBufAllocator.DEFAULT, parameters, /* clientAuth= */ null)
+        ReferenceCountUtil.release(first.newHandler(ByteBufAllocator.DEFAULT, parameters, /* clientAuth= */ null, /* tickets= */ null)
                 .engine());
     }
 
@@ -134,6 +134,7 @@ final class ManagedCertificatesTest {
                 () -> ServerNameTable.EMPTY,
                 _ -> new HostTls(/* hasIssuer= */ true, /* clientAuth= */ null),
                 managed,
+                /* tickets= */ null,
                 InetAddress.getLoopbackAddress());
         var channel = new EmbeddedChannel();
         channel.freezeTime();
