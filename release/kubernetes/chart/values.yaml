@@ -42,6 +42,8 @@ ingress:
   withoutClass: false
   # NAMESPACE/NAME of a TLS Secret.
   defaultCertificate: ""
+  # Serves HTTP/3, and adds the UDP port 443 to the Service. Its load balancer must support TCP and UDP together.
+  http3: false
   # Applies the defaults of ingress-nginx, such as HSTS.
   nginxCompatible: false
   # NAMESPACE/NAME of a ConfigMap with the settings of ingress-nginx. Requires nginxCompatible.

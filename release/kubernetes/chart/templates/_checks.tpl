@@ -78,6 +78,17 @@ because extraArgs can supply an option that a value requires.
   {{- end }}
 {{- end }}
 
+{{- if hasKey $given "http3" }}
+  {{- if hasKey $given "proxy-protocol" }}
+    {{- fail "ingress.http3 cannot be combined with proxyProtocol: UDP has no PROXY header." }}
+  {{- end }}
+  {{- range get $given "transport" | default list }}
+    {{- if not (has (lower .) (list "auto" "epoll")) }}
+      {{- include "headgate.invalid" (list "transport" . "auto or epoll, which ingress.http3 requires") }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+
 {{- with $watched := get $given "watch-namespace" }}
   {{- $own := get $given "controller-namespace" | default (list $.namespace) | first }}
   {{- $objects := dict "default-certificate" "ingress.defaultCertificate" "nginx-config-map" "ingress.nginxConfigMap" }}

@@ -85,6 +85,7 @@ subjects:
   "gateway-ports" .Values.gateway.ports
   "gateway-service-type" .Values.gateway.serviceType
   "http-port" .Values.ports.http
+  "http3" .Values.ingress.http3
   "https-port" .Values.ports.https
   "ignore-annotation" .Values.ingress.ignoreAnnotations
   "ingress-class" .Values.ingress.otherClasses

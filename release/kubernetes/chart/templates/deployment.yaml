@@ -83,6 +83,14 @@ spec:
               hostPort: {{ . }}
               {{- end }}
             {{- end }}
+            {{- if .Values.ingress.http3 }}
+            - name: http3
+              containerPort: {{ .Values.ports.https }}
+              protocol: UDP
+              {{- with get $hostPorts "https" }}
+              hostPort: {{ . }}
+              {{- end }}
+            {{- end }}
             {{- with .Values.extraPorts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}

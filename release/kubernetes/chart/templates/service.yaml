@@ -23,3 +23,12 @@ spec:
       nodePort: {{ . }}
       {{- end }}
     {{- end }}
+    {{- if .Values.ingress.http3 }}
+    - name: http3
+      port: 443
+      protocol: UDP
+      targetPort: http3
+      {{- with get .Values.service.nodePorts "https" }}
+      nodePort: {{ . }}
+      {{- end }}
+    {{- end }}

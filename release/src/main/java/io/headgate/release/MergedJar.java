@@ -25,8 +25,8 @@ final class MergedJar {
     private static final LocalDateTime TIME = LocalDateTime.of(2000, 1, 1, 0, 0);
 
     /** Metadata that describes one jar or module. */
-    private static final Pattern OF_ONE =
-            Pattern.compile("META-INF/((.+/)?MANIFEST\\.MF|INDEX\\.LIST|[^/]+\\.(SF|RSA|DSA|EC)|(maven|proguard)/.*)"
+    private static final Pattern OF_ONE = Pattern.compile(
+            "META-INF/((.+/)?MANIFEST\\.MF|INDEX\\.LIST|[^/]+\\.(SF|RSA|DSA|EC)|(maven|proguard|native-image)/.*)"
                     + "|(.*/)?module-info\\.class");
 
     /** Java would instantiate Bouncy Castle's providers, which nothing uses, in its search for one of its own. */

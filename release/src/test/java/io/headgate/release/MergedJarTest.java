@@ -54,6 +54,19 @@ class MergedJarTest {
     }
 
     @Test
+    void theJarsOfTwoArchitecturesMayHaveTheSameMetadataForGraalVm() throws Exception {
+        String metadata = "META-INF/native-image/io.netty/netty-codec-native-quic/jni-config.json";
+        jar("a.jar", Map.of(metadata, "", "META-INF/native/a.so", ""));
+        jar("b.jar", Map.of(metadata, "", "META-INF/native/b.so", ""));
+        Path one = folder.resolve("one");
+        MergedJar.write(one, jars, "1.2.3", _ -> true);
+        try (var made = new JarFile(one.toFile())) {
+            assertThat(made.stream().map(JarEntry::getName))
+                    .containsExactly(JarFile.MANIFEST_NAME, "META-INF/native/a.so", "META-INF/native/b.so");
+        }
+    }
+
+    @Test
     void newerClassesAreThoseOfJarsThatSaySo() throws Exception {
         jar("a.jar", Map.of("META-INF/MANIFEST.MF", MULTI_RELEASE, "META-INF/versions/9/a/A.class", "newer"));
         jar("b.jar", Map.of("META-INF/versions/9/b/B.class", "a leftover"));

@@ -148,6 +148,7 @@ listeners:
       default-sni: shop.example.com
       client-auth: { ca: clients.pem, crl: clients.crl, mode: optional, verify-depth: 2 }
     http2: true
+    http3: true
     header-underscores: drop
     forwarded-headers: [x-forwarded-for, x-forwarded-proto]
     malformed-forwarded-for: skip

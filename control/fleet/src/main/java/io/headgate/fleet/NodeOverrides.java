@@ -5,6 +5,7 @@ import io.headgate.configuration.file.ExposurePolicy;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.dns.wire.IpAddress;
 import io.headgate.fleet.secrets.SealingKeys;
+import java.net.InetSocketAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,11 @@ public interface NodeOverrides {
 
     /** Returns the keys of {@code node.sealing-keys}; null if there are none. */
     default @Nullable SealingKeys sealingKeys() {
+        return null;
+    }
+
+    /** Returns the UDP address of {@code node.gossip}; null if there is none. */
+    default @Nullable InetSocketAddress gossip() {
         return null;
     }
 

@@ -4,11 +4,14 @@ import io.headgate.base.Attempt;
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.ConfigSource;
+import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.configuration.objects.ConfigObjects;
+import io.headgate.configuration.read.BoundAddresses;
 import io.headgate.configuration.read.ConfigCache;
 import io.headgate.configuration.read.ReferencedFiles;
 import io.headgate.configuration.read.TopLevelReader.Scope;
+import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.configuration.yaml.YamlNode.Member;
@@ -17,10 +20,12 @@ import io.headgate.fleet.carry.CarriedFileNames;
 import io.headgate.fleet.config.ConfigRevision;
 import io.headgate.fleet.membership.LocalConfigCopy;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -71,11 +76,35 @@ public final class SharedConfigReader {
     /** See {@link ConfigSource#read} for the last two parameters. */
     ConfigResult read(LocalConfigCopy copy, Consumer<Path> opening, ConfigCache accepted) {
         return switch (Attempt.at(() -> parse(copy, opening, accepted))) {
-            case Attempt.Made<ConfigResult>(var result) -> result;
+            case Attempt.Made<ConfigResult>(var result) -> checkGossipPort(result);
             // Another program has written below /headgate/config.
             case Attempt.Failed<ConfigResult>(var why) ->
                 ConfigReader.unreadable("revision " + copy.revision().number(), why);
         };
+    }
+
+    /** Rejects HTTP/3 on the UDP port of gossip, which only this node's own file names. */
+    private ConfigResult checkGossipPort(ConfigResult result) {
+        InetSocketAddress gossip = overrides.get().gossip();
+        if (gossip == null || !(result instanceof ConfigResult.Valid valid)) {
+            return result;
+        }
+        var udp = new BoundAddresses();
+        udp.take("node.gossip", gossip);
+        for (ListenerConfig listener : valid.configuration().listeners()) {
+            String earlier = listener.http3() ? udp.takeForHttp3(listener) : null;
+            if (earlier != null) {
+                return new ConfigResult.Invalid(List.of(new ConfigProblem(
+                        ConfigProblem.Severity.ERROR,
+                        ConfigProblem.Kind.DUPLICATE,
+                        listener.source(),
+                        "listeners." + listener.name() + ".http3",
+                        "needs " + listener.address() + " for UDP, which is already used by " + earlier
+                                + ". Choose another address or port.",
+                        List.of())));
+            }
+        }
+        return result;
     }
 
     private ConfigResult parse(LocalConfigCopy copy, Consumer<Path> opening, ConfigCache accepted) {

@@ -184,6 +184,7 @@ final class HelmChartTest {
             gateway.ports=2-1        | gateway.ports: 2-1
             ports.https=10443        | a port that gateway.ports
             ports.probe=8080         | a port that ports.http does not use
+            ingress.http3=true,transport=nio | auto or epoll
             extraArgs={--warm-up=off} | extraArgs repeats --warm-up
             image=                   | image is required
             config.drain=5m          | Set terminationGracePeriodSeconds
@@ -203,6 +204,15 @@ final class HelmChartTest {
                         "--set=ports.https=10443,bindAddress=::ffff:10.0.0.1",
                         "--set=extraArgs={--trusted-proxy,fd00::/8,--gateway-ports=20000-20099}")))
                 .contains("--proxy-protocol", "--https-port=10443");
+    }
+
+    @Test
+    void http3AddsTheOptionAndUdpPorts() throws IOException {
+        assertThat(HelmChart.render().toString()).doesNotContain("UDP", "http3");
+        assertThat(HelmChart.render("--set=ingress.http3=true").toString())
+                .contains("--http3")
+                .containsPattern("(?s)containerPort\\W+8443\\W+protocol\\W+UDP")
+                .containsPattern("(?s)port\\W+443\\W+protocol\\W+UDP\\W+targetPort\\W+http3");
     }
 
     @Test

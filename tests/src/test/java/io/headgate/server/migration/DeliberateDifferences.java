@@ -98,7 +98,8 @@ final class DeliberateDifferences {
                 || (name.startsWith("response ") && original.containsKey("backend") && isReordered(before, after))
                 // After a rewrite, Caddy may send a target without its leading slash, which is not valid HTTP.
                 || (name.equals("target") && after.equals("/" + before) && !before.startsWith("/"))
-                || (name.equals("response alt-svc") && before.startsWith("h3=") && after.isEmpty());
+                // The ports and the lifetimes differ.
+                || (name.equals("response alt-svc") && before.startsWith("h3=") && after.startsWith("h3="));
     }
 
     /** An auth service always gets the method, the target and the client, and never an offer to compress. */

@@ -121,6 +121,7 @@ final class KubernetesRunTest {
             run --kubernetes --default-certificate tls | --default-certificate: tls (expected: NAMESPACE/NAME
             run --kubernetes --trusted-proxy lb        | --trusted-proxy:
             run --kubernetes --proxy-protocol          | --proxy-protocol requires --trusted-proxy
+            run --kubernetes --proxy-protocol --http3  | --http3 cannot be combined with --proxy-protocol
             """)
     void anInvalidOptionIsNamed(String arguments, String error) {
         assertThat(headgate(arguments.split(" ", -1))).contains(error);

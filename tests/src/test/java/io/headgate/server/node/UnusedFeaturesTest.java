@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.server.testing.NodeProcess;
 import io.headgate.testkit.FreePorts;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,6 +23,7 @@ final class UnusedFeaturesTest {
     /** The subpackage {@code node} has the component and the status columns, which every node needs. */
     private static final Pattern OF_UNUSED_FEATURES = Pattern.compile(
             "(io[.]headgate[.](certificates|kubernetes|sql|pgwire|delivery|events|console|tracing|cache)(?![.]node[.])"
+                    + "|io[.]headgate[.]proxy[.](quic|http3)|io[.]netty[.]handler[.]codec[.](quic|http3)"
                     + "|org[.](shredzone|bouncycastle|apache[.]kafka|commonmark|projectnessie))[.].*");
 
     /** The few types that appear in the signatures of classes that every node has. */
@@ -36,7 +39,7 @@ final class UnusedFeaturesTest {
             "io.headgate.pgwire.PgAuthenticator$AuthResult");
 
     @Test
-    void aPlainProxyLoadsNoAcmeKubernetesSqlDeliveryOrConsoleClasses(@TempDir Path directory) throws Exception {
+    void aPlainProxyLoadsNoAcmeKubernetesSqlDeliveryQuicOrConsoleClasses(@TempDir Path directory) throws Exception {
         int web = FreePorts.next();
         int admin = FreePorts.next();
         Path file = Files.writeString(directory.resolve("front.yaml"), """
@@ -62,6 +65,8 @@ final class UnusedFeaturesTest {
             assertThat(classes).contains("io.headgate.proxy.Proxy").doesNotContain("io.headgate.node.warmup.WarmUp");
             assertThat(classes.stream().filter(OF_UNUSED_FEATURES.asMatchPredicate()))
                     .isSubsetOf(IN_SIGNATURES);
+            // Throws if the node has the UDP port of its listener.
+            new DatagramSocket(web, InetAddress.ofLiteral("127.0.0.1")).close();
         }
     }
 }

@@ -32,7 +32,9 @@ final class NativeLibrariesTest {
         }
 
         assertThat(forLinux(libraries, "x86[-_]64|amd64"))
-                .contains("META-INF/native/libnetty_transport_native_epoll_ARCH.so")
+                .contains(
+                        "META-INF/native/libnetty_transport_native_epoll_ARCH.so",
+                        "META-INF/native/libnetty_quiche42_linux_ARCH.so")
                 .isSubsetOf(forLinux(libraries, "aarch_?64|arm64"));
     }
 

@@ -66,6 +66,7 @@ final class KubernetesOptions {
             text("--bind-address", "IP", "Address of the cluster's listeners and the probe port (default: 0.0.0.0)."),
             option("--http-port", "PORT", Integer.class, "HTTP port for Ingresses (default: 8080)."),
             option("--https-port", "PORT", Integer.class, "HTTPS port for Ingresses (default: 8443)."),
+            flag("--http3", "Serve Ingresses over HTTP/3 too, on the UDP port with the number of --https-port."),
             option("--probe-port", "PORT", Integer.class, "Port for /healthz and /readyz (default: 8081)."),
             text("--gateway-ports", "FIRST-LAST", "Ports in the pod for Gateways' listeners (default: 10000-19999)."),
             text(
@@ -205,6 +206,11 @@ final class KubernetesOptions {
             if (configMap != null && !isSet("--nginx-compatible")) {
                 throw new ParameterException(spec.commandLine(), "--nginx-config-map requires --nginx-compatible");
             }
+            if (isSet("--http3") && isSet("--proxy-protocol")) {
+                throw new ParameterException(
+                        spec.commandLine(),
+                        "--http3 cannot be combined with --proxy-protocol: UDP has no PROXY header");
+            }
             return new ControllerSettings.Ingresses(
                     port("--http-port", defaults.httpPort(), gatewayPorts),
                     port("--https-port", defaults.httpsPort(), gatewayPorts),
@@ -216,7 +222,8 @@ final class KubernetesOptions {
                             .map(annotation -> annotation.substring(annotation.indexOf('/') + 1))
                             .collect(Collectors.toSet()),
                     isSet("--nginx-compatible"),
-                    configMap == null ? null : objectKey(configMap));
+                    configMap == null ? null : objectKey(configMap),
+                    isSet("--http3"));
         }
 
         private static ObjectKey objectKey(String text) {

@@ -79,16 +79,22 @@ final class TrafficPages {
             throw PageRequest.notFound("listener", name);
         }
         var tables = new TrafficTables(request, fleet);
+        var onEachNode = new DataTable<>("On each node", nodes)
+                .paged(request.self(), "nodes")
+                .column("Node", request::nodeOf)
+                .column("Address", row -> Cell.code(row.text("bind")))
+                .number("Open", row -> Cell.of(row.count("open")))
+                .number("Accepted", row -> Cell.of(row.count("accepted")))
+                .number("Refused", row -> Cell.of(row.count("refused")))
+                .number("TLS failures", row -> Cell.of(row.count("tls_failures")));
+        if (nodes.stream().anyMatch(row -> row.flag("http3"))) {
+            onEachNode = onEachNode
+                    .number("HTTP/3 connections", row -> Cell.of(row.count("http3_connections")))
+                    .number("HTTP/3 requests", row -> Cell.of(row.count("http3_requests")));
+        }
         return new PageView("Listener " + name)
-                .subtitle("Protocol " + nodes.getFirst().text("protocol"))
-                .add(new DataTable<>("On each node", nodes)
-                        .paged(request.self(), "nodes")
-                        .column("Node", request::nodeOf)
-                        .column("Address", row -> Cell.code(row.text("bind")))
-                        .number("Open", row -> Cell.of(row.count("open")))
-                        .number("Accepted", row -> Cell.of(row.count("accepted")))
-                        .number("Refused", row -> Cell.of(row.count("refused")))
-                        .number("TLS failures", row -> Cell.of(row.count("tls_failures"))))
+                .subtitle("Protocol " + TrafficTables.protocol(nodes.getFirst()))
+                .add(onEachNode)
                 .addUnlessEmpty(tables.hosts(fleet.hostsOn(name)))
                 .addUnlessEmpty(tables.pools(layer4Pools(fleet, name)));
     }

@@ -31,11 +31,16 @@ record TrafficTables(PageRequest request, FleetSnapshot fleet) {
                 .paged(request.self(), "listeners", SUMMARY_ROWS)
                 .keyedBy(group -> group.text("name"))
                 .column("Listener", group -> link("listener", group.text("name")))
-                .column("Protocol", group -> Cell.of(group.text("protocol")))
+                .column("Protocol", group -> Cell.of(protocol(group.first())))
                 .column("Address", group -> Cell.code(group.text("bind")))
                 .number("Open", group -> Cell.of(group.sum("open")))
                 .number("Accepted since start", group -> Cell.of(group.sum("accepted")))
                 .number("Requests since start", group -> Cell.of(group.sum("requests")));
+    }
+
+    /** Returns the protocol of a row of the table {@code listeners}. */
+    static String protocol(DataRow listener) {
+        return listener.text("protocol") + (listener.flag("http3") ? " with HTTP/3" : "");
     }
 
     DataTable<HostSummary> hosts(List<HostSummary> hosts) {

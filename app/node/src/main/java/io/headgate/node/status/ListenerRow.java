@@ -7,10 +7,13 @@ import static io.headgate.telemetry.ColumnOutput.shown;
 import static io.headgate.telemetry.StatusColumn.bytes;
 import static io.headgate.telemetry.StatusColumn.count;
 import static io.headgate.telemetry.StatusColumn.counts;
+import static io.headgate.telemetry.StatusColumn.flag;
 import static io.headgate.telemetry.StatusColumn.number;
+import static io.headgate.telemetry.StatusColumn.optionalCount;
 import static io.headgate.telemetry.StatusColumn.sparseCounts;
 import static io.headgate.telemetry.StatusColumn.text;
 import static io.headgate.telemetry.StatusColumn.time;
+import static io.headgate.telemetry.StatusColumn.words;
 
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.ListenerConfig;
@@ -53,6 +56,9 @@ public record ListenerRow(String name, @Nullable ListenerConfig config, Listener
     private static final Set<TlsRejection> REQUEST_REASONS =
             EnumSet.range(TlsRejection.CLIENT_CERTIFICATE_REQUIRED, TlsRejection.CLIENT_AUTH_MISMATCH);
 
+    private static final Set<DropReason> QUIC_DROP_REASONS =
+            EnumSet.of(DropReason.RECEIVE_BUFFER, DropReason.SEND_BUFFER, DropReason.SEND_ERROR);
+
     private static final InScrape TIMEOUTS = counter("headgate_listener_timeouts_total")
             .saying("Timeouts of request headers and TLS handshakes (head) and of request bodies (body).")
             .by("phase");
@@ -70,11 +76,9 @@ public record ListenerRow(String name, @Nullable ListenerConfig config, Listener
                             "Configured listen address; empty if the listener was removed.",
                             ListenerRow::bind,
                             shown("BIND").ifEmpty("removed")),
-                    text(
-                            "protocol",
-                            "Configured protocol; empty if the listener was removed.",
-                            ListenerRow::protocol,
-                            shown("PROTOCOL")),
+                    text("protocol", "Configured protocol; empty if the listener was removed.", ListenerRow::protocol),
+                    flag("http3", "Whether the listener serves HTTP/3.", ListenerRow::http3),
+                    words("PROTOCOL", row -> row.text("protocol") + (row.flag("http3") ? "+h3" : "")),
                     count(
                             "open",
                             "Open client connections.",
@@ -99,6 +103,26 @@ public record ListenerRow(String name, @Nullable ListenerConfig config, Listener
                             row -> row.counted.requests(),
                             counter("headgate_listener_requests_total"),
                             shown("REQUESTS").of(LAYER_7)),
+                    optionalCount(
+                            "http3Connections",
+                            "HTTP/3 connections accepted, as a part of all connections.",
+                            row -> row.ofHttp3(row.counted.http3Connections),
+                            counter("headgate_listener_http3_connections_accepted_total")),
+                    optionalCount(
+                            "http3Requests",
+                            "HTTP/3 requests, as a part of all requests.",
+                            row -> row.ofHttp3(row.counted.http3Requests),
+                            counter("headgate_listener_http3_requests_total")),
+                    optionalCount(
+                            "quicRetries",
+                            "Retry packets sent, which make a QUIC client prove its address.",
+                            row -> row.ofHttp3(row.counted.quicRetries),
+                            counter("headgate_listener_quic_retries_total")),
+                    optionalCount(
+                            "quicMigrations",
+                            "Moves of QUIC connections to another validated address or port.",
+                            row -> row.ofHttp3(row.counted.quicMigrations),
+                            counter("headgate_listener_quic_migrations_total")),
                     number("MALFORMED", LAYER_7, row -> row.total("refusedHeads")),
                     number("TIMEOUTS", LAYER_7, row -> row.count("headTimeouts") + row.count("bodyTimeouts")),
                     count(
@@ -164,11 +188,10 @@ public record ListenerRow(String name, @Nullable ListenerConfig config, Listener
                             shown("DROPPED").of(LAYER_4)),
                     counts(
                             "drops",
-                            "Datagrams that udp listeners dropped, by reason; includes receive buffer overflows.",
+                            "Datagrams that udp and HTTP/3 listeners dropped, by reason; includes receive buffer"
+                                    + " overflows.",
                             ListenerRow::drops,
-                            counter("headgate_listener_datagram_drops_total")
-                                    .by("reason")
-                                    .of(LAYER_4),
+                            counter("headgate_listener_datagram_drops_total").by("reason"),
                             shown("DROP REASONS").of(LAYER_4)),
                     counts(
                             "cuts",
@@ -199,6 +222,15 @@ public record ListenerRow(String name, @Nullable ListenerConfig config, Listener
         return config == null ? "" : config.protocol();
     }
 
+    private boolean http3() {
+        return config != null && config.http3();
+    }
+
+    /** Returns null for a listener that has never served HTTP/3, so that it has no such series. */
+    private @Nullable Long ofHttp3(long count) {
+        return http3() || counted.http3Connections > 0 ? count : null;
+    }
+
     private @Nullable Instant certificateEnd() {
         ListenerConfig.Transport.Tls tls = config == null ? null : config.termination();
         return tls != null
@@ -211,13 +243,14 @@ public record ListenerRow(String name, @Nullable ListenerConfig config, Listener
                 : null;
     }
 
-    /** HTTP/2 adds streams and connections that broke the protocol. */
+    /** HTTP/2 and HTTP/3 add streams and connections that broke the protocol. */
     private Map<String, Long> refusedHeads() {
         Map<String, Long> refused = new LinkedHashMap<>();
         new TreeMap<>(counted.refusedHeads()).forEach((error, count) -> refused.put(error.code(), count));
         refused.put("http2-stream", counted.malformedStreams());
         refused.put("regex-gave-up", counted.undecided());
         refused.put("http2-connection", counted.http2Failures());
+        refused.put("http3-connection", counted.http3Failures);
         refused.values().removeIf(count -> count == 0);
         return refused;
     }
@@ -236,9 +269,11 @@ public record ListenerRow(String name, @Nullable ListenerConfig config, Listener
 
     private Map<String, Long> drops() {
         Map<String, Long> drops = new LinkedHashMap<>();
-        if (config instanceof ListenerConfig.Udp) {
-            for (DropReason reason : DropReason.values()) {
-                drops.put(reason.code(), counted.drops().getOrDefault(reason, 0L));
+        Map<DropReason, Long> counts = counted.drops();
+        for (DropReason reason : DropReason.values()) {
+            if (config instanceof ListenerConfig.Udp
+                    || (http3() && (QUIC_DROP_REASONS.contains(reason) || counts.containsKey(reason)))) {
+                drops.put(reason.code(), counts.getOrDefault(reason, 0L));
             }
         }
         return drops;

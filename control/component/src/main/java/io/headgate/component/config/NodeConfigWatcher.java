@@ -17,6 +17,7 @@ import io.headgate.fleet.secrets.SealingKeys;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,11 @@ public final class NodeConfigWatcher {
 
     /** The member writes its backups where {@code atStart} puts them, so that directory stays protected too. */
     private record Overrides(NodeFile now, NodeFile atStart) implements NodeOverrides {
+        @Override
+        public @Nullable InetSocketAddress gossip() {
+            return atStart.gossip();
+        }
+
         @Override
         public @Nullable AllowedDirectories files() {
             return now.files();

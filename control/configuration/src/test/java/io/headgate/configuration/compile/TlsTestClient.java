@@ -13,6 +13,8 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -32,6 +34,7 @@ final class TlsTestClient implements AutoCloseable {
     private final boolean isHttp2;
     private final DefaultHttp2HeadersDecoder decoder = new DefaultHttp2HeadersDecoder();
     private int stream = -1;
+    private final List<String> altSvc = new ArrayList<>();
 
     TlsTestClient(Socket socket) throws IOException {
         this.socket = socket;
@@ -67,6 +70,11 @@ final class TlsTestClient implements AutoCloseable {
         return ((SSLSocket) socket).getApplicationProtocol();
     }
 
+    /** Returns the values of {@code Alt-Svc} in the latest response. */
+    List<String> altSvc() {
+        return List.copyOf(altSvc);
+    }
+
     boolean isClosedByServer() throws IOException {
         return in.read() < 0;
     }
@@ -77,6 +85,7 @@ final class TlsTestClient implements AutoCloseable {
 
     /** Returns {@code STATUS BODY}, or {@code STATUS LOCATION} for an HTTP/1.1 redirect. Headers need HTTP/1.1. */
     String get(String host, String target, String... headers) throws Exception {
+        altSvc.clear();
         return (isHttp2 ? getHttp2(host, target) : getHttp1(host, target, headers)).strip();
     }
 
@@ -90,6 +99,10 @@ final class TlsTestClient implements AutoCloseable {
         while (head.indexOf("\r\n\r\n") < 0) {
             head.append((char) in.readUnsignedByte());
         }
+        head.toString()
+                .lines()
+                .filter(line -> line.toLowerCase(Locale.ROOT).startsWith("alt-svc: "))
+                .forEach(line -> altSvc.add(line.substring("alt-svc: ".length())));
         byte[] body = in.readNBytes(Integer.parseInt(header(head, "content-length: ")));
         return head.substring(9, 13) + header(head, "location: ") + new String(body, US_ASCII);
     }
@@ -113,9 +126,9 @@ final class TlsTestClient implements AutoCloseable {
             boolean isOurs = in.readInt() == stream;
             byte[] payload = in.readNBytes(lengthAndType >>> 8);
             if (isOurs && (lengthAndType & 0xff) == HEADERS) {
-                response.append(decoder.decodeHeaders(stream, Unpooled.wrappedBuffer(payload))
-                                .status())
-                        .append(' ');
+                var headers = decoder.decodeHeaders(stream, Unpooled.wrappedBuffer(payload));
+                headers.getAll("alt-svc").forEach(value -> altSvc.add(value.toString()));
+                response.append(headers.status()).append(' ');
             } else if (isOurs && (lengthAndType & 0xff) == DATA) {
                 response.append(new String(payload, US_ASCII));
             }

@@ -103,6 +103,10 @@ final class TlsTestbed implements AutoCloseable {
                 .toList();
     }
 
+    int httpPort() {
+        return httpPort;
+    }
+
     int httpsPort() {
         return httpsPort;
     }

@@ -520,6 +520,22 @@ class ConfigEditorTest {
     }
 
     @Test
+    void theKeyHttp3IsSharedOnlyWhenEveryNodeReadsIt() {
+        apply(FRONT);
+        NodeReport old = NodeReport.builder("old", "id").featureLevel(7).build();
+        store.put(old.key(), old.value());
+        String change = """
+                listeners: { secure: { bind: "127.0.0.1:8443", protocol: https, http3: %s } }
+                hosts: { a.example.com: { tls: letsencrypt, routes: [{ pool: api }] } }
+                """;
+
+        assertThatThrownBy(() -> apply(change.formatted(true))).hasMessageContaining("http3 cannot be set while");
+        assertThatThrownBy(() -> apply(change.formatted(false))).hasMessageContaining("http3 cannot be set while");
+        store.delete(KeyRange.of(old.key()));
+        assertThat(apply(change.formatted(true)).after().number()).isEqualTo(2);
+    }
+
+    @Test
     void theCacheIsSharedOnlyWhenEveryNodeReadsItAndCanBeRolledBack() {
         apply(FRONT);
         NodeReport old = NodeReport.builder("old", "id").featureLevel(7).build();

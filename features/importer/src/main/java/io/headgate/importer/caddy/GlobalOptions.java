@@ -7,6 +7,7 @@ import io.headgate.importer.caddy.request.ClientSource;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
 import io.headgate.importer.caddy.syntax.CaddyValues;
 import io.headgate.importer.output.OutputMap;
+import io.headgate.importer.output.ProxyProtocolOutput;
 import io.headgate.importer.output.Units;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,7 +99,7 @@ final class GlobalOptions {
         } else if (name.matches("grace_period|shutdown_delay")) {
             differs(option, "Headgate ends its connections after the time in the key drain.");
         } else if (name.equals("experimental_http3")) {
-            differs(option, "Headgate has no HTTP/3.");
+            option.translated();
         } else if (name.equals("cache")) {
             option.unsupported(SiteTranslator.CACHE_ADVICE);
         } else if (name.matches("debug|persist_config")) {
@@ -166,7 +167,16 @@ final class GlobalOptions {
                 .orElse(List.of());
         // Caddy's default. A load balancer in front may count on it.
         listener.map("timeouts").put("idle", "5m");
+        if (listener.has("protocol") && !bind.startsWith("unix:")) {
+            listener.put("http3", true);
+        }
         options.forEach(option -> serverOption(option, listener));
+        if (listener.has("http3") && ProxyProtocolOutput.isRequired(listener)) {
+            listener.remove("http3");
+            options.stream()
+                    .filter(option -> option.name().equals("listener_wrappers"))
+                    .forEach(option -> option.entry().differs(ProxyProtocolOutput.NO_HTTP3));
+        }
         return TrustedProxies.configure(options, listener);
     }
 
@@ -175,7 +185,7 @@ final class GlobalOptions {
             case "trusted_proxies", "client_ip_headers" -> {
                 // TrustedProxies translates these.
             }
-            case "0rtt" -> option.unnecessary("It applies to HTTP/3, which Headgate does not have.");
+            case "0rtt" -> option.unnecessary("Headgate never accepts 0-RTT data.");
             case "max_header_size" -> {
                 long size = Math.clamp(CaddyValues.size(option), MIN_HEAD_BYTES, MAX_HEAD_BYTES);
                 listener.map("limits").put("head", Units.size(size));
@@ -184,12 +194,16 @@ final class GlobalOptions {
                 if (!option.args().contains("h2") && !option.args().contains("h2c")) {
                     listener.put("http2", false);
                 }
-                if (option.args().contains("h3")) {
-                    option.entry().differs("Headgate has no HTTP/3.");
+                if (!option.args().contains("h3")) {
+                    listener.remove("http3");
+                } else if (!option.args().contains("h1")) {
+                    option.entry().differs("The listener serves HTTP/1.1 too.");
                 }
             }
             case "protocol" -> option.children().forEach(setting -> serverOption(setting, listener));
-            case "experimental_http3" -> option.entry().differs("Headgate has no HTTP/3.");
+            case "experimental_http3" -> {
+                // HTTP/3 is the default since Caddy 2.6.
+            }
             case "strict_sni_host" -> {
                 if (option.args().equals(List.of("insecure_off"))) {
                     option.entry()

@@ -6,7 +6,6 @@ import io.headgate.importer.haproxy.syntax.HaproxySection;
 import io.headgate.importer.haproxy.syntax.KeywordOptions;
 import io.headgate.importer.output.AcceptedValues;
 import java.net.InetAddress;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,18 +27,18 @@ record BindAddress(HaproxyDirective line, String bind, int port, KeywordOptions 
     /** Each port of a range becomes a listener. */
     private static final int MAX_PORTS_IN_RANGE = 1_024;
 
-    private static final Pattern QUIC = Pattern.compile("quic[46]?@.*:([0-9]+)");
     private static final Pattern PORTS = Pattern.compile("([1-9][0-9]{0,4})(?:-([0-9]{1,5}))?");
     static final Pattern WITH_VALUE = Pattern.compile("alpn|backlog|ca-.*|ciphers|ciphersuites|crl-file|crt.*"
             + "|curves|default-crt|ecdhe|[gu]id|group|id|interface|level|maxconn|mode|mss|name|namespace|nice|npn"
-            + "|process|proto|shards|ssl-m(ax|in)-ver|tcp-ut|thread|tls-ticket-keys|user|verify");
+            + "|process|proto|quic-cc-algo|quic-socket|shards|ssl-m(ax|in)-ver|tcp-ut|thread|tls-ticket-keys|user"
+            + "|verify");
 
     /** The options that are translated, and those that only tune HAProxy. */
     private static final Pattern HANDLED = Pattern.compile("accept-proxy|alpn|npn|backlog|ca-file|crt|crt-list|ssl"
             + "|default-crt|defer-accept|id|maxconn|mode|mss|name|nice|process|proto|shards|ssl-min-ver|strict-sni"
             + "|tcp-ut|tfo|thread|v4v6|v6only|verify|sslv3|tlsv1[012]|tls-tickets|ciphers|ciphersuites|curves|ecdhe"
             + "|prefer-client-ciphers|allow-0rtt|ca-verify-file|crl-file|(force-)?tlsv1[23]|ssl-max-ver|transparent"
-            + "|user|group|[ug]id|(ca|crt)-ignore-err|ca-names");
+            + "|user|group|[ug]id|(ca|crt)-ignore-err|ca-names|quic-.*");
 
     /** Returns the addresses of a frontend. Those for all IPv4 and all IPv6 addresses on one port become one. */
     static List<BindAddress> of(HaproxySection frontend) {
@@ -48,7 +47,7 @@ record BindAddress(HaproxyDirective line, String bind, int port, KeywordOptions 
             var options = KeywordOptions.of(line, 2, WITH_VALUE);
             options.account(HANDLED);
             options.reportIgnored(Pattern.compile("allow-0rtt|mss|tcp-ut|prefer-client-ciphers|no-tlsv13|force-tlsv12"
-                    + "|ssl-max-ver|(ca|crt)-ignore-err|no-ca-names"));
+                    + "|ssl-max-ver|(ca|crt)-ignore-err|no-ca-names|quic-cc-algo|quic-force-retry"));
             if (options.has("transparent")) {
                 line.entry().differs("To bind an address that this machine lacks, set the sysctl ip_nonlocal_bind.");
             }
@@ -57,12 +56,12 @@ record BindAddress(HaproxyDirective line, String bind, int port, KeywordOptions 
             }
             line.entry().translated();
             for (String address : line.word(1).split(",", -1)) {
-                if (!QUIC.matcher(address).matches()) {
+                if (!QuicBind.isQuic(address)) {
                     parse(address, line, options).forEach(bind -> addresses.putIfAbsent(bind.bind(), bind));
                 }
             }
         }
-        frontend.all("bind").forEach(line -> reportQuic(line, addresses.values()));
+        QuicBind.of(frontend).forEach(quic -> quic.requireAmong(addresses.values()));
         Set<String> binds = addresses.keySet();
         return addresses.values().stream()
                 .filter(address -> !address.isWildcard("0.0.0.0")
@@ -71,26 +70,6 @@ record BindAddress(HaproxyDirective line, String bind, int port, KeywordOptions 
                         ? new BindAddress(address.line, ":" + address.port, address.port, address.options)
                         : address)
                 .toList();
-    }
-
-    /** Returns whether a frontend listens for HTTP/3. */
-    static boolean hasQuic(HaproxySection frontend) {
-        return frontend.all("bind").stream()
-                .anyMatch(line -> QUIC.matcher(line.word(1)).find());
-    }
-
-    private static void reportQuic(HaproxyDirective line, Collection<BindAddress> others) {
-        for (String address : line.word(1).split(",", -1)) {
-            Matcher quic = QUIC.matcher(address);
-            if (!quic.matches()) {
-                continue;
-            }
-            if (others.stream().anyMatch(other -> other.isTls() && other.bind().endsWith(":" + quic.group(1)))) {
-                line.entry().differs("Headgate has no HTTP/3. Clients use HTTP/2 or HTTP/1.1 on the same TCP port.");
-            } else {
-                line.entry().unsupported("Headgate has no HTTP/3. Give the frontend a bind with ssl on this TCP port.");
-            }
-        }
     }
 
     private boolean isWildcard(String host) {

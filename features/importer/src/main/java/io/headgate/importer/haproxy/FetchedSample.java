@@ -32,7 +32,7 @@ sealed interface FetchedSample {
 
     /** A value that depends only on the HTTP version, with one text for each of {@link #PROTOCOLS}. */
     record Version(List<String> values) implements FetchedSample {
-        static final List<String> PROTOCOLS = List.of("HTTP/1.0", "HTTP/1.1", "HTTP/2");
+        static final List<String> PROTOCOLS = List.of("HTTP/1.0", "HTTP/1.1", "HTTP/2", "HTTP/3");
     }
 
     /** The {@code Host} header followed by the path. */

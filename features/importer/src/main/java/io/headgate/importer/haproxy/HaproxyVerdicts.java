@@ -82,7 +82,7 @@ final class HaproxyVerdicts {
             differs(
                     "h1-case-adjust(-file)?|option h1-case-adjust-.*",
                     "Headgate keeps the case in which it receives a header's name, and adds its own in lower case."),
-            unnecessary("cluster-secret|limited-quic", "Only a listener for QUIC uses it."),
+            unnecessary("cluster-secret|limited-quic", "Headgate needs only a listener's http3 for QUIC."),
             unnecessary("(option )?redispatch|retries", "Headgate retries a failed connection on another endpoint."),
             differs("stats socket", "There is no runtime API. Use headgate status, drain and apply."),
             differs("stats admin", "The page is read-only. Use headgate drain."),

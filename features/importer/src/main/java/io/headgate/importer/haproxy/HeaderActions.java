@@ -121,7 +121,8 @@ record HeaderActions(ProxyRule rule, SampleExpressions samples) {
         if (rule.isForResponse()
                 && name.equals("alt-svc")
                 && HTTP3_SERVICE.matcher(action.word(2)).find()
-                && samples.file().sections("frontend", "listen").stream().anyMatch(BindAddress::hasQuic)) {
+                && samples.file().sections("frontend", "listen").stream()
+                        .anyMatch(frontend -> !QuicBind.of(frontend).isEmpty())) {
             return withoutHttp3(name);
         }
         return assignment(name, action.word(2));
@@ -129,14 +130,15 @@ record HeaderActions(ProxyRule rule, SampleExpressions samples) {
 
     private Optional<RuleEffect> withoutHttp3(String name) {
         HaproxyDirective action = rule.action();
-        action.entry().differs("HTTP/3 is not announced, because Headgate does not serve it.");
+        action.entry().differs("A listener with http3 announces h3 itself, on the client's port and for 24 hours.");
         String others = HTTP3_SERVICE.matcher(action.word(2)).replaceAll("").replaceFirst("^\\s*,", "");
-        if (!others.isBlank()) {
-            return assignment(name, others);
+        if (others.isBlank()) {
+            return Optional.empty();
         }
-        return action.is("add-header")
-                ? Optional.empty()
-                : Optional.of(RuleEffect.harmless(taken -> edits(taken).remove(name)));
+        if (!action.is("add-header")) {
+            action.entry().differs("The remaining entries replace that announcement. Use add-header to keep it.");
+        }
+        return assignment(name, others);
     }
 
     private Optional<RuleEffect> assignment(String name, String format) {

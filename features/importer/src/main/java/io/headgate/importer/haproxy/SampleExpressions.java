@@ -291,10 +291,11 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
                 branch.query().equals(RequestBranch.QUERY)
                         ? FetchedSample.part(Subject.VARIABLE, "query")
                         : new FetchedSample.Text(branch.query());
-            case "ver" -> new FetchedSample.Version(List.of("1.0", "1.1", "2.0"));
-            case "capture.req.ver" -> new FetchedSample.Version(List.of("HTTP/1.0", "HTTP/1.1", "HTTP/2.0"));
+            case "ver" -> new FetchedSample.Version(List.of("1.0", "1.1", "2.0", "3.0"));
+            case "capture.req.ver" ->
+                new FetchedSample.Version(List.of("HTTP/1.0", "HTTP/1.1", "HTTP/2.0", "HTTP/3.0"));
             case "fc_http_major" ->
-                branch.isTcp() ? unavailable(name) : new FetchedSample.Version(List.of("1", "1", "2"));
+                branch.isTcp() ? unavailable(name) : new FetchedSample.Version(List.of("1", "1", "2", "3"));
             case "baseq" ->
                 text(sample("base"))
                         .flatMap(base -> formatVariable("%HQ").template().map(base::plus))
@@ -420,8 +421,8 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
                 if (!bind.isTls() || branch.isTcp()) {
                     yield bind.isTls() ? unavailable(name + " in TCP mode") : new FetchedSample.Absent();
                 }
-                line.entry().differs("It is http/1.1 for every client that does not use HTTP/2.");
-                yield new FetchedSample.Version(List.of("http/1.1", "http/1.1", "h2"));
+                line.entry().differs("It is http/1.1 for every client that does not use HTTP/2 or HTTP/3.");
+                yield new FetchedSample.Version(List.of("http/1.1", "http/1.1", "h2", "h3"));
             }
             case "so_name" ->
                 bind.options().has("name")

@@ -196,9 +196,9 @@ final class IfConditions {
     }
 
     private boolean isProtocol(Predicate<String> test) {
-        List<String> protocols = Stream.of("HTTP/1.0", "HTTP/1.1", "HTTP/2.0")
+        List<String> protocols = Stream.of("HTTP/1.0", "HTTP/1.1", "HTTP/2.0", "HTTP/3.0")
                 .filter(test)
-                .map(protocol -> WholeRegex.quote(protocol.replace("2.0", "2")))
+                .map(protocol -> WholeRegex.quote(protocol.replaceFirst("([23])\\.0", "$1")))
                 .toList();
         return !protocols.isEmpty()
                 && branches.holds(TextConditions.text(ValueTemplate.variable("protocol"), String.join("|", protocols)));

@@ -214,6 +214,7 @@ final class LogVariables {
         ValueTemplate protocol = ValueTemplate.variable("protocol");
         var table = new OutputTable(protocol)
                 .entry("HTTP/2", ValueTemplate.literal("HTTP/2.0"))
+                .entry("HTTP/3", ValueTemplate.literal("HTTP/3.0"))
                 .entry("", ValueTemplate.literal(missing))
                 .otherwise(protocol);
         return translation.output.addMap("server-protocol", table.build());

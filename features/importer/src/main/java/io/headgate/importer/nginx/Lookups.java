@@ -643,7 +643,7 @@ final class Lookups {
             } else if (name.startsWith("cookie.")) {
                 source.entry().differs("Headgate compares the name of the cookie in its case.");
             } else if (name.equals("protocol")) {
-                source.entry().differs("Headgate calls the protocol HTTP/2, and nginx HTTP/2.0.");
+                source.entry().differs("Headgate has HTTP/2 and HTTP/3 where nginx has HTTP/2.0 and HTTP/3.0.");
             }
             return variable;
         });

@@ -5,6 +5,7 @@ import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.nginx.syntax.NginxValues;
 import io.headgate.importer.output.OutputMap;
+import io.headgate.importer.output.ProxyProtocolOutput;
 import io.headgate.importer.output.Units;
 import io.headgate.importer.tls.ClientAuthSettings;
 import java.net.InetAddress;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -127,24 +129,27 @@ final class NginxListeners {
 
     private final NginxTranslation translation;
 
+    /** The directives with {@code quic}, which add HTTP/3 to the listener of their port. */
+    private final List<Listen> quic = new ArrayList<>();
+
     NginxListeners(NginxTranslation translation) {
         this.translation = translation;
     }
 
     List<NginxListener> translate(List<NginxScope> servers) {
         Map<Address, List<Listen>> sockets = new LinkedHashMap<>();
-        List<NginxDirective> quic = new ArrayList<>();
         for (NginxScope server : servers) {
             List<NginxDirective> listens = server.own("listen");
             var implied = new NginxDirective(
                     "listen", List.of("80"), List.of(), server.block().entry());
             for (NginxDirective listen : listens.isEmpty() ? List.of(implied) : listens) {
                 try {
+                    Address address = Address.of(listen);
                     if (listen.args().contains("quic")) {
-                        quic.add(listen);
+                        quic.add(new Listen(listen, server));
                         continue;
                     }
-                    sockets.computeIfAbsent(Address.of(listen).socket(), _ -> new ArrayList<>())
+                    sockets.computeIfAbsent(address.socket(), _ -> new ArrayList<>())
                             .add(new Listen(listen, server));
                 } catch (UntranslatableException e) {
                     e.report();
@@ -160,7 +165,11 @@ final class NginxListeners {
             }
         });
         translation.listensForQuic = !quic.isEmpty();
-        quic.forEach(listen -> ResponseFilters.attempt(() -> reportQuic(listen, listeners)));
+        quic.stream()
+                .map(listen -> listen.directive().entry())
+                .filter(entry -> !entry.hasVerdict())
+                .forEach(entry -> entry.unsupported(
+                        "Headgate serves HTTP/3 only together with TLS over TCP. Add a listen with ssl on this port."));
         return listeners;
     }
 
@@ -173,13 +182,51 @@ final class NginxListeners {
                                 wildcard.stream().map(Listen::directive).toList()));
     }
 
-    /** Clients fall back from HTTP/3 to TLS over TCP, if the port has that. */
-    private static void reportQuic(NginxDirective listen, List<NginxListener> listeners) {
-        int port = Address.of(listen).port();
-        if (listeners.stream().anyMatch(listener -> listener.isTls() && listener.port() == port)) {
-            listen.entry().differs("Headgate has no HTTP/3. Clients use TLS over TCP on this port.");
-        } else {
-            listen.entry().unsupported("Headgate has no HTTP/3.");
+    /** Enables HTTP/3 if a server listens for it on the address of this TLS listener. */
+    private void http3(OutputMap listener, Address address, List<NginxScope> servers) {
+        List<Listen> serving = new ArrayList<>();
+        for (Listen listen : quic) {
+            Address own = Address.of(listen.directive()).socket();
+            if (own.port() == 0
+                    || own.port() != address.port()
+                    || !(own.equals(address)
+                            || own.host().isEmpty()
+                            || address.host().isEmpty())) {
+                continue;
+            }
+            listen.server().use("http3");
+            if (listen.server().value("http3", "on").equals("off")) {
+                listen.directive().entry().unnecessary("The server has http3 off.");
+            } else if (ProxyProtocolOutput.isRequired(listener)) {
+                listen.directive().entry().differs(ProxyProtocolOutput.NO_HTTP3);
+            } else {
+                serving.add(listen);
+                listen.directive().use();
+                if (!own.equals(address)) {
+                    listen.directive().entry().differs("HTTP/3 is served on the addresses that have TLS over TCP.");
+                }
+            }
+        }
+        if (serving.isEmpty()) {
+            return;
+        }
+        listener.put("http3", true);
+        translation.servesHttp3 = true;
+        boolean hasSameServers = Set.copyOf(servers(serving)).equals(Set.copyOf(servers));
+        for (Listen listen : serving) {
+            if (!hasSameServers) {
+                listen.directive().entry().differs("HTTP/3 is served for the servers that have TLS on this TCP port.");
+            }
+            NginxScope server = listen.server();
+            server.find("quic_retry")
+                    .filter(_ -> server.isOn("quic_retry"))
+                    .ifPresent(retry -> retry.entry().differs("Headgate sends Retry packets only under load."));
+            server.find("http3_hq")
+                    .filter(_ -> server.isOn("http3_hq"))
+                    .ifPresent(hq -> hq.entry().unsupported("Headgate has no HTTP/0.9 over QUIC."));
+            server.find("http3_max_concurrent_streams")
+                    .ifPresent(streams ->
+                            streams.entry().differs("The listener's limits.streams applies to HTTP/2 and HTTP/3."));
         }
     }
 
@@ -331,6 +378,9 @@ final class NginxListeners {
             listener.put("http2", false);
         }
         translation.realIp.addTo(listener, servers, directives);
+        if (isTls) {
+            http3(listener, address, servers);
+        }
         timeouts(listener, first, servers);
         first.use("large_client_header_buffers").ifPresent(buffers -> headLimits(listener, buffers));
         headers(listener, first, servers);

@@ -48,6 +48,9 @@ final class NginxTranslation {
     /** Set with the listeners, before any route is translated. */
     boolean listensForQuic;
 
+    /** Whether a listener of the output has HTTP/3. Set with the listeners. */
+    boolean servesHttp3;
+
     final PathCaptures captures = new PathCaptures();
     final Lookups lookups;
 

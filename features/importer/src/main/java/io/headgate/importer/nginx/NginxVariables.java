@@ -296,7 +296,16 @@ final class NginxVariables {
                         "HTTP/2",
                         isTls(request) ? "h2" : "h2c",
                         ValueTemplate.EMPTY);
-            case "http3", "quic" -> ValueTemplate.EMPTY;
+            case "http3", "quic" ->
+                request.server.translation.servesHttp3 && isTls(request)
+                        ? lookups.choice(
+                                directive,
+                                name,
+                                ValueTemplate.variable("protocol"),
+                                "HTTP/3",
+                                name.equals("quic") ? "quic" : "h3",
+                                ValueTemplate.EMPTY)
+                        : ValueTemplate.EMPTY;
             case "bytes_sent", "body_bytes_sent" -> ValueTemplate.literal("0");
             case "gzip_ratio", "request_completion" -> ValueTemplate.EMPTY;
             case "request_port" -> requestPort();

@@ -18,11 +18,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Translates the directives that apply to every response of a block, whatever generates it. */
 final class ResponseFilters {
+    /** The values of {@code Alt-Svc} that a listener with HTTP/3 sends by itself. 24 hours are the default. */
+    private static final Pattern LISTENERS_ALT_SVC = Pattern.compile("h3=\":(443|\\$server_port)\"(; *ma=86400)?");
+
     private static final Duration MAX_EXPIRY = Duration.ofDays(3_650);
 
     /** @param module the prefix of its directives */
@@ -206,13 +210,15 @@ final class ResponseFilters {
         }
     }
 
-    /** Reports a header that announces nginx's own HTTP/3, which clients would try in vain. */
+    /** Reports a header that announces nginx's own HTTP/3, which the listener announces itself if it has it. */
     private boolean dropsHttp3Announcement(NginxDirective header) {
         boolean announces = headerName(header).equals("alt-svc")
                 && header.arg(1).contains("h3")
                 && request.server.translation.listensForQuic;
-        if (announces) {
-            header.entry().differs("It is left out, because Headgate has no HTTP/3.");
+        if (announces && !request.server.translation.servesHttp3) {
+            header.entry().differs("It is left out, because no listener has HTTP/3.");
+        } else if (announces && !LISTENERS_ALT_SVC.matcher(header.arg(1)).matches()) {
+            header.entry().differs("A listener with http3 announces h3 itself, on the client's port and for 24 hours.");
         }
         return announces;
     }

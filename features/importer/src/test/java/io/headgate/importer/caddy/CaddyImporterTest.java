@@ -314,7 +314,8 @@ final class CaddyImporterTest {
                 "header *.{a,b} A b; respond | respond: { status: 200 }",
                 "reverse_proxy a:1 {; transport http_ntlm {; tls_trust_pool system; }; } | tls: {}",
                 "reverse_proxy a:1 {; transport http {; tls_trust_pool file {; pem_file /a; }; }; } | tls: { ca: /a }",
-                "@a protocol http/2+; abort @a | text: { template: ${protocol}, regex: HTTP/2 }",
+                "@a protocol http/2+; abort @a | HTTP/[23]",
+                "@a protocol http/3; abort @a | text: { template: ${protocol}, regex: HTTP/3 }",
                 "handle_path /a/* {; respond {orig_path}; } | template: ${map.original-path}",
                 "respond {time.now.year}{time.now.unix_ms}{file.ext} | ${map.year}${map.unix-millis}${map.extension}",
                 "error 410; handle_errors {; respond \"{err.message} {err.id}\"; } | Gone ${request-id}",
@@ -402,7 +403,8 @@ final class CaddyImporterTest {
     void aShortSiteGrowsAtMostFourfold(String lines) throws IOException {
         String yaml = translate("example.org {; " + lines + "; }").result().yaml();
 
-        assertThat(yaml.lines())
+        // The first line only names the source.
+        assertThat(yaml.lines().skip(1))
                 .hasSizeLessThanOrEqualTo(4 * (lines.split("; ", -1).length + 2))
                 .allMatch(line -> line.length() <= 120);
     }

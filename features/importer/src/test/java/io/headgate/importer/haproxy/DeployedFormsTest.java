@@ -189,14 +189,25 @@ final class DeployedFormsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"':443 ssl crt a.pem', DIFFERS", "':8443 ssl crt a.pem', UNSUPPORTED", "':443', UNSUPPORTED"})
-    void aQuicBindNeedsTlsOnTheSameTcpPortAndIsNotAnnounced(String tcp, Verdict verdict) throws IOException {
+    @CsvSource({
+        "':443 ssl crt a.pem', , true",
+        "':443 ssl crt b.pem', DIFFERS, true",
+        "':443 ssl crt a.pem accept-proxy', DIFFERS, false",
+        "':8443 ssl crt a.pem', UNSUPPORTED, false",
+        "':443', UNSUPPORTED, false"
+    })
+    void aQuicBindAddsHttp3ToTlsOnTheSameTcpPort(String tcp, @Nullable Verdict verdict, boolean hasHttp3)
+            throws IOException {
         ImportedProxy imported = ImportedProxy.listen(
                 directory,
                 "bind quic4@:443 ssl crt a.pem; bind " + tcp + "; http-response add-header Alt-Svc 'h3=\":443\"';"
                         + " http-response add-header Alt-Svc 'quic=\":443\";v=\"46,43\",h2=\":444\",h3-29=\":443\"'");
 
-        assertThat(imported.reported(verdict)).contains("bind quic4@:443 ssl crt a.pem");
+        for (Verdict each : List.of(Verdict.DIFFERS, Verdict.UNSUPPORTED)) {
+            assertThat(imported.reported(each).contains("bind quic4@:443 ssl crt a.pem"))
+                    .isEqualTo(each == verdict);
+        }
+        assertThat(imported.output().contains("http3: true")).isEqualTo(hasHttp3);
         assertThat(imported.output()).contains("h2=").doesNotContain("h3", "quic=", "46,43", ",h2");
     }
 

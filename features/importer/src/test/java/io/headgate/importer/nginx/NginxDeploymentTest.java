@@ -15,16 +15,25 @@ final class NginxDeploymentTest extends NginxImportFixture {
     private static final String BEHIND_CDN = "set_real_ip_from 10.0.0.5; real_ip_header CF-Connecting-IP;";
 
     @Test
-    void http3BesideTlsOnTcpIsADifferenceAndIsNotAnnounced() throws IOException {
+    void http3NeedsTlsOnTheSameTcpPortAndIsAnnouncedByTheListener() throws IOException {
         String source = """
                 server {
-                  listen %d ssl; listen 443 quic; quic_retry on; ssl_certificate a.pem; ssl_certificate_key a.key;
-                  add_header Alt-Svc 'h3=":443"'; add_header X-A b; return 204;
+                  listen %s; listen 443 quic reuseport; http3 on; ssl_certificate a.pem; ssl_certificate_key a.key;
+                  add_header Alt-Svc 'h3=":443"; ma=86400'; add_header X-A $http3; quic_retry on; return 204;
                 }""";
 
-        assertThat(completeOutput(source.formatted(443))).contains("x-a: b").doesNotContain("alt-svc");
-        assertThat(reported(source.formatted(443), Verdict.DIFFERS)).contains("listen 443 quic");
-        assertThat(reported(source.formatted(8443), Verdict.UNSUPPORTED)).containsExactly("listen 443 quic");
+        assertThat(completeOutput(source.formatted("443 ssl")))
+                .contains("http3: true", "HTTP/3", "x-a:")
+                .doesNotContain("alt-svc");
+        assertThat(reported(source.formatted("443 ssl"), Verdict.DIFFERS))
+                .contains("quic_retry on")
+                .noneMatch(text -> text.startsWith("listen") || text.contains("Alt-Svc"));
+        assertThat(reported(source.formatted("8443 ssl"), Verdict.UNSUPPORTED))
+                .containsExactly("listen 443 quic reuseport");
+        assertThat(completeOutput(source.formatted("443 ssl").replace("http3 on", "http3 off")))
+                .doesNotContain("http3: true");
+        assertThat(reported(source.formatted("443 ssl proxy_protocol"), Verdict.DIFFERS))
+                .contains("listen 443 quic reuseport");
     }
 
     @Test

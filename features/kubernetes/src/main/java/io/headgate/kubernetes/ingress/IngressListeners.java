@@ -49,8 +49,11 @@ final class IngressListeners {
                 .http();
         ListenerConfig.Http https = new ListenerBuilder(
                         settings, POSITION, HTTPS, settings.ingresses().httpsPort())
-                .minTls(defaults.minTls())
-                .https(List.of(fallback), /* clientAuth= */ null, names(hosts, fallback.served()));
+                        .minTls(defaults.minTls())
+                        .https(List.of(fallback), /* clientAuth= */ null, names(hosts, fallback.served()))
+                        .toBuilder()
+                        .http3(settings.ingresses().http3())
+                        .build();
         return List.of(http.withExternalPort(EXTERNAL_HTTP_PORT), https.withExternalPort(EXTERNAL_HTTPS_PORT));
     }
 

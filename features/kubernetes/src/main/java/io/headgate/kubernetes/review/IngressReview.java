@@ -135,7 +135,8 @@ public record IngressReview(
                 options.reservesHosts(),
                 options.ignoredAnnotations(),
                 options.isNginxCompatible(),
-                options.nginxConfigMap());
+                options.nginxConfigMap(),
+                /* http3= */ false);
         return new ControllerSettings(
                 defaults.controllerName(),
                 defaults.namespace(),

@@ -51,6 +51,7 @@ public record ControllerSettings(
      * @param ignoredAnnotations unsupported annotations, without their prefix, that do not block their Ingress
      * @param isNginxCompatible whether the defaults of ingress-nginx apply where they differ from Headgate's
      * @param nginxConfigMap the ConfigMap that changes those defaults; null for none
+     * @param http3 whether {@code httpsPort} serves HTTP/3 too, over UDP
      */
     public record Ingresses(
             int httpPort,
@@ -61,7 +62,8 @@ public record ControllerSettings(
             boolean reservesHosts,
             Set<String> ignoredAnnotations,
             boolean isNginxCompatible,
-            @Nullable ObjectKey nginxConfigMap) {
+            @Nullable ObjectKey nginxConfigMap,
+            boolean http3) {
         public static final Ingresses DEFAULT = new Ingresses(
                 8080,
                 8443,
@@ -94,7 +96,8 @@ public record ControllerSettings(
                     reservesHosts,
                     ignoredAnnotations,
                     /* isNginxCompatible= */ false,
-                    /* nginxConfigMap= */ null);
+                    /* nginxConfigMap= */ null,
+                    /* http3= */ false);
         }
     }
 

@@ -57,7 +57,8 @@ final class IngressTestbed implements AutoCloseable {
                         /* reservesHosts= */ false,
                         Set.of(),
                         /* isNginxCompatible= */ true,
-                        configMap));
+                        configMap,
+                        /* http3= */ false));
     }
 
     static ControllerSettings settings(

@@ -31,7 +31,7 @@ public interface RequestDetails {
     @Nullable
     ClientIdentity clientIdentity();
 
-    /** Returns {@code HTTP/1.0}, {@code HTTP/1.1} or {@code HTTP/2}. */
+    /** Returns {@code HTTP/1.0}, {@code HTTP/1.1}, {@code HTTP/2} or {@code HTTP/3}. */
     String protocol();
 
     /** Returns the path and query that the client sent, before any internal redirect. */

@@ -155,7 +155,7 @@ public final class RequestTrace {
         return listener;
     }
 
-    /** Returns {@code HTTP/1.0}, {@code HTTP/1.1} or {@code HTTP/2}. */
+    /** Returns {@code HTTP/1.0}, {@code HTTP/1.1}, {@code HTTP/2} or {@code HTTP/3}. */
     public String protocol() {
         return protocol;
     }

@@ -298,9 +298,11 @@ public final class CaddyMatchers {
             case "grpc" -> header("content-type", List.of("application/grpc*"));
             case "http/1.0", "http/1.1" -> hasVersion(WholeRegex.quote(protocol.toUpperCase(Locale.ROOT)));
             case "http/1.0+" -> true;
-            case "http/1.1+" -> hasVersion("HTTP/(?:1\\.1|2)");
-            case "http/2", "http/2+" -> hasVersion("HTTP/2");
-            default -> false; // Headgate has no HTTP/3, and in Caddy no request has any other protocol.
+            case "http/1.1+" -> hasVersion("HTTP/(?:1\\.1|2|3)");
+            case "http/2" -> hasVersion("HTTP/2");
+            case "http/2+" -> hasVersion("HTTP/[23]");
+            case "http/3", "http/3+" -> hasVersion("HTTP/3");
+            default -> false; // In Caddy, no request has any other protocol.
         };
     }
 

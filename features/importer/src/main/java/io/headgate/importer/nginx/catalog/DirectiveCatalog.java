@@ -104,7 +104,7 @@ public final class DirectiveCatalog {
             unsupported("Headgate does not write files. Use a WebDAV server.", """
                     dav_* create_full_put_path min_delete_depth
                     """),
-            unnecessary("It only adjusts listen with quic.", "http3* quic_*"),
+            unnecessary("It only adjusts nginx's own QUIC. Headgate needs only a listener's http3.", "http3* quic_*"),
             unnecessary("Headgate counts the requests of every host and route.", """
                     status_zone vhost_traffic_status(_(zone|filter*|histogram_buckets|dump|bypass_*|average_method))?
                     """),
@@ -147,7 +147,7 @@ public final class DirectiveCatalog {
                     fastcgi_split_path_info client_max_body_size client_*_timeout *_read_timeout
                     *_send_timeout *_connect_timeout send_timeout *_buffering *_buffer_size *_http_version *_hide_header
                     *_intercept_errors gzip gzip_vary gzip_static gzip_comp_level gzip_min_length sendfile tcp_*
-                    log_not_found server_tokens autoindex http2 ssl_certificate ssl_certificate_key ssl_ciphers
+                    log_not_found server_tokens autoindex http[23] ssl_certificate ssl_certificate_key ssl_ciphers
                     ssl_verify_client set_real_ip_from real_ip_* auth_basic_user_file
                     (proxy|fastcgi|uwsgi)_cache(_key)?
                     otel_(trace*|*_name) opentelemetry(_(?!attribute)*)?

@@ -66,7 +66,8 @@ final class AnnotationTestbed implements AutoCloseable {
                 /* reservesHosts= */ false,
                 Set.of(ignoredAnnotations),
                 /* isNginxCompatible= */ configMap != null,
-                configMap);
+                configMap,
+                /* http3= */ false);
         bed = new TranslationTestbed(ControllerSettings.defaults("headgate", ingresses), AnnotationTestbed::translator);
         bed.useFilters(
                 Stream.concat(limits.providers().stream(), Stream.of(authenticators))

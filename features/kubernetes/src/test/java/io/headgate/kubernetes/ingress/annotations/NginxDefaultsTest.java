@@ -218,7 +218,8 @@ final class NginxDefaultsTest {
                 /* reservesHosts= */ false,
                 Set.of(),
                 /* isNginxCompatible= */ true,
-                Manifests.key(SETTINGS));
+                Manifests.key(SETTINGS),
+                /* http3= */ false);
         ControllerSettings base = ControllerSettings.defaults("headgate", ingresses);
         var settings = new ControllerSettings(
                 base.controllerName(),
