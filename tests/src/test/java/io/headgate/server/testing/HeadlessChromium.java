@@ -33,8 +33,12 @@ public final class HeadlessChromium implements AutoCloseable {
     private final Path portFile;
     private final Process process;
 
-    /** Starts the process, without waiting for it. It resolves only {@code host}, and accepts any certificate. */
-    public HeadlessChromium(Path profile, String host) throws IOException {
+    /**
+     * Starts the process, without waiting for it. It resolves only {@code host}, and accepts any certificate.
+     *
+     * @param flags further ones for its command line
+     */
+    public HeadlessChromium(Path profile, String host, String... flags) throws IOException {
         portFile = Files.createDirectories(profile).resolve("DevToolsActivePort");
         var builder = new ProcessBuilder(
                         "chromium",
@@ -51,6 +55,7 @@ public final class HeadlessChromium implements AutoCloseable {
                         "--remote-debugging-port=0")
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD);
+        builder.command().addAll(List.of(flags));
         builder.environment().put("HOME", profile.toString());
         process = builder.start();
     }
