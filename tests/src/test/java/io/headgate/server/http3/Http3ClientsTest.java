@@ -47,7 +47,7 @@ class Http3ClientsTest {
                   - { match: { path: /staff }, auth: staff, pool: app }
                   - { match: { path: /cached }, cache: true, pool: app }
                   - { match: { path: /compressed }, compress: true, pool: app }
-                  - { match: { path: /public }, files: . }
+                  - { match: { path: /file }, files: public }
                   - { match: { path: /protocol.php }, cgi: { root: public }, pool: php }
                   - pool: app
               mtls.test:
@@ -86,26 +86,20 @@ class Http3ClientsTest {
         return node.curl(node.port, arguments).awaitSuccess();
     }
 
-    private void assertSavedContent(String name) throws IOException {
-        assertThat(Arrays.mismatch(node.saved(name), CONTENT))
-                .as("the first byte that differs")
-                .isEqualTo(-1);
-    }
-
     private void transferWithCurl(int port) throws Exception {
         node.curl(port, "-o", "saved/content", url("/content")).awaitSuccess();
-        assertSavedContent("content");
+        node.assertSavedContent("content");
         node.curl(port, "-o", "saved/echo", "--data-binary", "@content", url("/echo"))
                 .awaitSuccess();
-        assertSavedContent("echo");
+        node.assertSavedContent("echo");
     }
 
     private void transferWithNgtcp2(int port) throws Exception {
         node.gtlsclient(port, "-q", url("/content")).awaitSuccess();
-        assertSavedContent("content");
+        node.assertSavedContent("content");
         node.gtlsclient(port, "-q", "--http-method=POST", "--data=content", url("/echo"))
                 .awaitSuccess();
-        assertSavedContent("echo");
+        node.assertSavedContent("echo");
     }
 
     @Test
@@ -134,7 +128,7 @@ class Http3ClientsTest {
     @Test
     void anUploadOfUnknownLengthArrivesUnchanged() throws Exception {
         curl("-o", "saved/echo", "-T", "content", "-H", "Transfer-Encoding: chunked", url("/echo"));
-        assertSavedContent("echo");
+        node.assertSavedContent("echo");
     }
 
     @Test
@@ -161,7 +155,7 @@ class Http3ClientsTest {
             });
             download.finish();
             client.awaitSuccess();
-            assertSavedContent(download.name);
+            node.assertSavedContent(download.name);
         }
     }
 
@@ -170,7 +164,7 @@ class Http3ClientsTest {
         try (var path = new UdpForwarder(node.port, 0)) {
             path.rebindAfter(CONTENT.length / 3, "127.0.0.1");
             node.gtlsclient(path.port(), "-q", url("/content")).awaitSuccess();
-            assertSavedContent("content");
+            node.assertSavedContent("content");
         }
     }
 
@@ -242,11 +236,11 @@ class Http3ClientsTest {
 
     @Test
     void filesAreServedWholeAndInRanges() throws Exception {
-        curl("-o", "saved/file", url("/public/file"));
-        assertSavedContent("file");
-        curl("-o", "saved/range", "-r", "1000-99999", url("/public/file"));
+        curl("-o", "saved/file", url("/file"));
+        node.assertSavedContent("file");
+        curl("-o", "saved/range", "-r", "1000-99999", url("/file"));
         assertThat(node.saved("range")).isEqualTo(Arrays.copyOfRange(CONTENT, 1000, 100_000));
-        assertThat(curl("-I", url("/public/file"))).contains("content-length: " + CONTENT.length);
+        assertThat(curl("-I", url("/file"))).contains("content-length: " + CONTENT.length);
     }
 
     @Test
@@ -317,6 +311,6 @@ class Http3ClientsTest {
         download.finish();
 
         assertThat(client.awaitSuccess()).isEqualTo("first/1 /0 second/0 ");
-        assertSavedContent("paced");
+        node.assertSavedContent("paced");
     }
 }

@@ -1,5 +1,7 @@
 package io.headgate.server.http3;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.headgate.server.http3.ContentBackend.PacedDownload;
 import io.headgate.server.testing.NodeProcess;
 import io.headgate.testkit.Await;
@@ -14,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -76,7 +79,7 @@ final class Http3Node implements AutoCloseable {
                     certificates: [{ cert: server.pem, key: server.key }]
                     limits: { connections: 3 }
                 pools:
-                  app: { endpoints: ["127.0.0.1:%d"], timeouts: { response: 10m, idle: 10m } }
+                  app: { endpoints: ["127.0.0.1:%d"] }
                 %s
                 """.formatted(adminPort, port, headTimeout, retryPort, backend.port(), rest));
         Files.move(next, directory.resolve("headgate.yaml"), StandardCopyOption.ATOMIC_MOVE);
@@ -153,6 +156,12 @@ final class Http3Node implements AutoCloseable {
         byte[] bytes = Files.readAllBytes(file);
         Files.delete(file);
         return bytes;
+    }
+
+    void assertSavedContent(String name) throws IOException {
+        assertThat(Arrays.mismatch(saved(name), ContentBackend.CONTENT))
+                .as("the first byte that differs")
+                .isEqualTo(-1);
     }
 
     private ClientProgram client(String start, String... arguments) throws IOException {
