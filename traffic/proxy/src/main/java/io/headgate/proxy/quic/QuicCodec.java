@@ -204,11 +204,9 @@ final class QuicCodec extends AbstractChannel {
         public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
             var packet = (DatagramPacket) message;
             try {
-                if (packet.content().isReadable()) {
-                    endpoint.send(
-                            packet.content(),
-                            packet.recipient(),
-                            settings.local().getAddress());
+                InetSocketAddress to = endpoint.resolve(packet.recipient());
+                if (to != null && packet.content().isReadable()) {
+                    endpoint.send(packet.content(), to, settings.local().getAddress());
                 }
             } finally {
                 packet.release();

@@ -15,14 +15,23 @@ import io.netty.handler.codec.quic.QuicPathEvent;
 import io.netty.handler.codec.quic.QuicSslEngine;
 import io.netty.handler.codec.quic.QuicTransportParameters;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A client's QUIC connection: its handshake, its address, and the moment at which it sends. Confined to one loop. */
+/**
+ * A client's QUIC connection: its handshake, its address, and the moment at which it sends. Confined to one loop.
+ *
+ * <p>quiche does not retransmit what was in flight on a path that a client has left (cloudflare/quiche issue 2452), so
+ * a download would stall. Therefore quiche knows the client's current address by a constant {@link #alias}. It sees
+ * another address only until it has validated that, and then returns to the path that has the packets in flight.
+ */
 public final class QuicConnection {
     /** A connection drains after this many, so that the client opens another while its requests can still move. */
     private static final int MAX_MIGRATIONS = QuicCodec.MAX_PATHS / 2;
@@ -33,6 +42,7 @@ public final class QuicConnection {
     private final long route;
     private final QuicHandshake.Accepted handshake;
     private final QuicCodec codec;
+    private final InetSocketAddress alias;
     private final Handshaking handshaking = new Handshaking();
 
     /** Null until the codec has read the first packet. */
@@ -69,6 +79,25 @@ public final class QuicConnection {
         this.codec = codec;
         worker = endpoint.worker();
         peer = attempt.client;
+        alias = alias(ConnectionIds.connectionOf(route));
+    }
+
+    /** Returns an address with the port 0, which no client has, and a connection's number as its IP address. */
+    private static InetSocketAddress alias(int connection) {
+        try {
+            byte[] number = ByteBuffer.allocate(Integer.BYTES).putInt(connection).array();
+            return new InetSocketAddress(InetAddress.getByAddress(number), 0);
+        } catch (UnknownHostException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    static boolean isAlias(InetSocketAddress address) {
+        return address.getPort() == 0;
+    }
+
+    static int connectionOf(InetSocketAddress alias) {
+        return ByteBuffer.wrap(alias.getAddress().getAddress()).getInt();
     }
 
     /** @param datagrams those with the ClientHello */
@@ -77,7 +106,7 @@ public final class QuicConnection {
         worker.opened(handshaking);
         worker.wheel().arm(handshaking, System.nanoTime() + listener().headTimeoutNanos());
         List<byte[]> all = List.copyOf(datagrams);
-        codec.open(this, id, peer, Unpooled.wrappedBuffer(all.getFirst()));
+        codec.open(this, id, alias, Unpooled.wrappedBuffer(all.getFirst()));
         if (channel == null) {
             closed();
         }
@@ -153,7 +182,10 @@ public final class QuicConnection {
         receivedNanos = worker.recentNanos();
         sendSoon();
         if (from.equals(peer)) {
-            codec.read(peer, packet);
+            codec.read(alias, packet);
+            return;
+        }
+        if (isAlias(from)) {
             return;
         }
         if (candidate == null || !candidate.equals(from)) {
@@ -220,7 +252,7 @@ public final class QuicConnection {
 
     private void migrated(InetSocketAddress address) {
         validated(address);
-        if (application != null && !address.equals(peer)) {
+        if (application != null && !isAlias(address) && !address.equals(peer)) {
             peer = address;
             listener().stats().quicMigrations++;
             application.migrated(address);

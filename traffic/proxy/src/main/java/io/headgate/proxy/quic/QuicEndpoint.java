@@ -295,6 +295,16 @@ final class QuicEndpoint implements ListenSocket {
     // -----------------------------------------------------------------------------------------------------------------
     // Outgoing packets.
 
+    /** Returns the address for a recipient that the codec names, or null if it is the alias of a closed connection. */
+    @Nullable
+    InetSocketAddress resolve(InetSocketAddress recipient) {
+        if (!QuicConnection.isAlias(recipient)) {
+            return recipient;
+        }
+        QuicConnection connection = connections.get(QuicConnection.connectionOf(recipient));
+        return connection == null ? null : connection.peer();
+    }
+
     /** Copies a packet, and sends it within this iteration of the loop. */
     void send(ByteBuf packet, InetSocketAddress to, InetAddress local) {
         if (!isClosed && !(to instanceof UnvalidatedAddress limited && !limited.trySend(packet.readableBytes()))) {
