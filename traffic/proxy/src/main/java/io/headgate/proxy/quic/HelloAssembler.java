@@ -14,25 +14,45 @@ import org.jspecify.annotations.Nullable;
 final class HelloAssembler {
     private static final int PADDING = 0x00;
     private static final int PING = 0x01;
+    private static final int ACK = 0x02;
+    private static final int ACK_WITH_ECN = 0x03;
     private static final int CRYPTO = 0x06;
     private static final int MESSAGE_HEADER_BYTES = 4;
 
     private final BitSet present = new BitSet();
     private byte[] message = new byte[0];
+    private boolean elicitsAck;
 
-    /** Returns false if a frame is malformed, exceeds the limit, or is one that no client sends before a reply. */
+    /** Returns false if a frame is malformed, exceeds the limit, or is one that no client sends before its hello. */
     boolean add(byte[] frames) {
         ByteBuf in = Unpooled.wrappedBuffer(frames);
+        elicitsAck = false;
         try {
             while (in.isReadable()) {
                 int type = in.readUnsignedByte();
-                if (type != PADDING && type != PING && !(type == CRYPTO && addCrypto(in))) {
+                elicitsAck |= type == PING || type == CRYPTO;
+                if (type == ACK || type == ACK_WITH_ECN) {
+                    skipAck(in, type == ACK_WITH_ECN);
+                } else if (type != PADDING && type != PING && !(type == CRYPTO && addCrypto(in))) {
                     return false;
                 }
             }
             return true;
         } catch (IndexOutOfBoundsException _) {
             return false;
+        }
+    }
+
+    /** Returns whether the frames that were added last ask for an acknowledgement. */
+    boolean elicitsAck() {
+        return elicitsAck;
+    }
+
+    private static void skipAck(ByteBuf in, boolean hasEcnCounts) {
+        var _ = VarInts.read(in); // The largest number.
+        var _ = VarInts.read(in); // The delay.
+        for (long left = 2 * VarInts.read(in) + (hasEcnCounts ? 4 : 1); left > 0; left--) {
+            var _ = VarInts.read(in);
         }
     }
 

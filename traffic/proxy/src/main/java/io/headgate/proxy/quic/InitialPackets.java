@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -32,6 +33,7 @@ final class InitialPackets {
 
     private static final int INITIAL = 0xc0;
     private static final int RETRY = 0xf0;
+    private static final int ACK = 0x02;
     private static final int CONNECTION_CLOSE = 0x1c;
     private static final int KEY_BYTES = 16;
     private static final int NONCE_BYTES = 12;
@@ -41,6 +43,9 @@ final class InitialPackets {
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Keys(byte[] key, byte[] iv, byte[] header) {}
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Opened(long number, byte[] frames) {}
 
     private final Mac hmac;
     private final Cipher block;
@@ -53,42 +58,82 @@ final class InitialPackets {
         opener = Cipher.getInstance("AES/GCM/NoPadding");
     }
 
-    /** Returns the frames of the first packet in {@code datagram}, or null if it is damaged. */
-    byte @Nullable [] open(LongHeader header, byte[] datagram) throws GeneralSecurityException {
+    /**
+     * Decrypts the first packet in {@code datagram}. Returns null if it is damaged.
+     *
+     * @param first the header of the client's first packet, which determines the keys
+     * @param largestNumber of the client's earlier packets, or -1
+     */
+    @Nullable
+    Opened open(LongHeader first, long largestNumber, LongHeader header, byte[] datagram) throws GeneralSecurityException {
         int numberAt = header.numberAt();
         if (header.end() - numberAt < MAX_NUMBER_BYTES + TAG_BYTES) {
             return null;
         }
-        Keys keys = keys(header.destination(), "client in");
+        Keys keys = keys(first.destination(), "client in");
         byte[] mask = mask(keys, datagram, numberAt);
         int numberBytes = ((datagram[0] ^ mask[0]) & 3) + 1;
         byte[] plainHeader = Arrays.copyOf(datagram, numberAt + numberBytes);
         toggleProtection(plainHeader, numberAt, numberBytes, mask);
-        // The truncated number is the whole one, because nothing has been acknowledged.
-        byte[] nonce = keys.iv().clone();
-        for (int i = 0; i < numberBytes; i++) {
-            nonce[NONCE_BYTES - numberBytes + i] ^= plainHeader[numberAt + i];
-        }
+        long number = packetNumber(plainHeader, numberAt, largestNumber);
+        byte[] nonce = nonce(keys, number);
         opener.init(
                 Cipher.DECRYPT_MODE, new SecretKeySpec(keys.key(), "AES"), new GCMParameterSpec(8 * TAG_BYTES, nonce));
         opener.updateAAD(plainHeader);
         try {
-            return opener.doFinal(datagram, plainHeader.length, header.end() - plainHeader.length);
+            return new Opened(number, opener.doFinal(datagram, plainHeader.length, header.end() - plainHeader.length));
         } catch (AEADBadTagException _) {
             return null;
         }
     }
 
+    /** Expands the truncated number at the end of a header to the one nearest to the expected (RFC 9000, A.3). */
+    private static long packetNumber(byte[] header, int numberAt, long largestNumber) {
+        long truncated = 0;
+        for (int i = numberAt; i < header.length; i++) {
+            truncated = truncated << 8 | (header[i] & 0xff);
+        }
+        int missingBits = Long.SIZE - 8 * (header.length - numberAt);
+        long expected = largestNumber + 1;
+        long nearest = expected + ((truncated - expected) << missingBits >> missingBits);
+        return nearest < 0 ? truncated : nearest;
+    }
+
+    private static byte[] nonce(Keys keys, long number) {
+        ByteBuffer nonce = ByteBuffer.wrap(keys.iv().clone());
+        int at = NONCE_BYTES - Long.BYTES;
+        return nonce.putLong(at, nonce.getLong(at) ^ number).array();
+    }
+
+    /**
+     * Returns the packet that acknowledges one of a client's, and gives it the connection ID {@code id}.
+     *
+     * @param number its own; below 128
+     */
+    byte[] acknowledge(LongHeader first, byte[] id, int number, long acknowledged) throws GeneralSecurityException {
+        ByteBuf frame = VarInts.write(Unpooled.buffer().writeByte(ACK), acknowledged);
+        return reply(first, id, number, frame.writeZero(3)); // No delay, no further ranges, and one packet.
+    }
+
     /** Returns the packet that closes the connection which {@code initial} tries to open. */
     byte[] close(LongHeader initial, int transportError) throws GeneralSecurityException {
+        return close(initial, initial.destination(), /* number= */ 0, transportError);
+    }
+
+    /** Returns that packet for a client that has had the packets before {@code number} from {@link #acknowledge}. */
+    byte[] close(LongHeader initial, byte[] id, int number, int transportError) throws GeneralSecurityException {
         ByteBuf frame = VarInts.write(Unpooled.buffer().writeByte(CONNECTION_CLOSE), transportError);
         frame.writeZero(2); // No frame type, and no reason.
-        ByteBuf out = start(INITIAL, LongHeader.VERSION_1, initial.source(), initial.destination());
+        return reply(initial, id, number, frame);
+    }
+
+    private byte[] reply(LongHeader initial, byte[] id, int number, ByteBuf frame) throws GeneralSecurityException {
+        ByteBuf out = start(INITIAL, LongHeader.VERSION_1, initial.source(), id);
         VarInts.write(out.writeByte(/* token length */ 0), 1L + frame.readableBytes() + TAG_BYTES);
         int numberAt = out.writerIndex();
-        out.writeByte(0);
+        out.writeByte(number);
         Keys keys = keys(initial.destination(), "server in");
-        out.writeBytes(seal(keys.key(), keys.iv(), ByteBufUtil.getBytes(out), ByteBufUtil.getBytes(frame)));
+        out.writeBytes(seal(keys.key(), nonce(keys, number), ByteBufUtil.getBytes(out), ByteBufUtil.getBytes(frame)));
         byte[] packet = ByteBufUtil.getBytes(out);
         toggleProtection(packet, numberAt, /* numberBytes= */ 1, mask(keys, packet, numberAt));
         return packet;

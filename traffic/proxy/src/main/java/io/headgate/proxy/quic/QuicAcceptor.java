@@ -98,8 +98,8 @@ final class QuicAcceptor {
             return;
         }
         byte[] datagram = ByteBufUtil.getBytes(packet);
-        byte[] frames = packets.open(header, datagram);
-        if (frames == null) {
+        InitialPackets.Opened opened = packets.open(header, /* largestNumber= */ -1, header, datagram);
+        if (opened == null) {
             return;
         }
         if (unvalidated == null) {
@@ -119,7 +119,7 @@ final class QuicAcceptor {
             listener.stats().http3Connections++;
             attempts.put(attempt.key, attempt);
             worker.wheel().arm(attempt, System.nanoTime() + listener.headTimeoutNanos());
-            attempt.add(datagram, frames);
+            attempt.add(datagram, opened);
         } else {
             attempt.validated();
             listener.stats().refused++;
@@ -184,7 +184,12 @@ final class QuicAcceptor {
 
         private final LongHeader first;
         private final ByteBuffer key;
-        private final long retriedRoute;
+        private final boolean isRetried;
+        private final long route;
+
+        /** The first connection ID that the node chooses. */
+        private final byte[] id;
+
         private final List<byte[]> datagrams = new ArrayList<>();
 
         /** Null once the ClientHello has been passed on. */
@@ -195,6 +200,8 @@ final class QuicAcceptor {
 
         private QuicHandshake.@Nullable Deferred waiting;
         private @Nullable QuicConnection connection;
+        private long largestNumber = -1;
+        private int acknowledgements;
         private boolean hasEnded;
 
         private Attempt(
@@ -208,9 +215,11 @@ final class QuicAcceptor {
             this.first = first;
             this.client = client;
             this.local = local;
-            this.retriedRoute = retriedRoute;
             this.place = place;
             key = ByteBuffer.wrap(first.destination());
+            isRetried = retriedRoute != ConnectionIds.FOREIGN;
+            route = isRetried ? retriedRoute : endpoint.newRoute();
+            id = isRetried ? first.destination() : ids.issue(route);
         }
 
         private void received(LongHeader header, InetSocketAddress from, ByteBuf packet)
@@ -219,20 +228,34 @@ final class QuicAcceptor {
                 connection.received(from, packet);
             } else if (header.isInitial() && waiting == null && datagrams.size() < MAX_DATAGRAMS) {
                 byte[] datagram = ByteBufUtil.getBytes(packet);
-                byte[] frames = packets.open(header, datagram);
-                if (frames != null) {
-                    add(datagram, frames);
+                InitialPackets.Opened opened = packets.open(first, largestNumber, header, datagram);
+                if (opened != null) {
+                    add(datagram, opened);
                 }
             }
         }
 
-        private void add(byte[] datagram, byte[] frames) throws GeneralSecurityException {
+        private void add(byte[] datagram, InitialPackets.Opened opened) throws GeneralSecurityException {
             datagrams.add(datagram);
-            if (hello != null && hello.add(frames)) {
-                decide(/* mayDefer= */ true);
-            } else {
+            boolean isNewest = opened.number() > largestNumber;
+            largestNumber = Math.max(largestNumber, opened.number());
+            if (hello == null || !hello.add(opened.frames())) {
                 reject(new QuicHandshake.Rejected(TlsRejection.OTHER));
+            } else if (hello.record() != null) {
+                decide(/* mayDefer= */ true);
+            } else if (isNewest && hello.elicitsAck() && (isRetried || datagrams.size() > 1)) {
+                acknowledge();
             }
+        }
+
+        /**
+         * Lets the client see that a part of its hello is missing. OpenSSL repeats a part only then, and after a Retry
+         * it sends just the first. The codec later acknowledges the same packets, and so skips the numbers used here.
+         */
+        private void acknowledge() throws GeneralSecurityException {
+            attempts.put(ByteBuffer.wrap(id), this);
+            byte[] packet = packets.acknowledge(first, id, acknowledgements++, largestNumber);
+            endpoint.send(Unpooled.wrappedBuffer(packet), client, local);
         }
 
         private void decide(boolean mayDefer) throws GeneralSecurityException {
@@ -289,17 +312,16 @@ final class QuicAcceptor {
 
         private void connect(QuicHandshake.Accepted handshake) {
             worker.wheel().remove(this);
-            boolean isRetried = retriedRoute != ConnectionIds.FOREIGN;
-            long route = isRetried ? retriedRoute : endpoint.newRoute();
             connection = new QuicConnection(endpoint, this, route, handshake, codecs.of(listener, local));
-            connection.start(isRetried ? first.destination() : ids.issue(route), datagrams);
+            connection.start(id, datagrams, acknowledgements > 0);
             datagrams.clear();
             hello = null;
         }
 
-        private void reject(QuicHandshake.Rejected rejected) {
+        private void reject(QuicHandshake.Rejected rejected) throws GeneralSecurityException {
             listener.stats().handshakeFailed(rejected.reason());
-            close(first, InitialPackets.CRYPTO_ERROR + rejected.alert(), client, local);
+            byte[] packet = packets.close(first, id, acknowledgements, InitialPackets.CRYPTO_ERROR + rejected.alert());
+            endpoint.send(Unpooled.wrappedBuffer(packet), client, local);
             ended();
         }
 
@@ -330,6 +352,7 @@ final class QuicAcceptor {
                 hello = null;
                 worker.wheel().remove(this);
                 attempts.remove(key);
+                attempts.remove(ByteBuffer.wrap(id));
                 listener.connectionClosed();
             }
         }

@@ -100,8 +100,13 @@ public final class QuicConnection {
         return ByteBuffer.wrap(alias.getAddress().getAddress()).getInt();
     }
 
-    /** @param datagrams those with the ClientHello */
-    void start(byte[] id, List<byte[]> datagrams) {
+    /**
+     * Starts the handshake.
+     *
+     * @param datagrams those with the ClientHello
+     * @param repliesToEach whether the codec must use a packet number for each of them
+     */
+    void start(byte[] id, List<byte[]> datagrams, boolean repliesToEach) {
         endpoint.opened(route, this);
         worker.opened(handshaking);
         worker.wheel().arm(handshaking, System.nanoTime() + listener().headTimeoutNanos());
@@ -110,7 +115,12 @@ public final class QuicConnection {
         if (channel == null) {
             closed();
         }
-        all.stream().skip(1).forEach(datagram -> received(peer, Unpooled.wrappedBuffer(datagram)));
+        for (byte[] datagram : all.subList(1, all.size())) {
+            received(peer, Unpooled.wrappedBuffer(datagram));
+            if (repliesToEach && !isClosed) {
+                send();
+            }
+        }
     }
 
     QuicSslEngine engine() {
