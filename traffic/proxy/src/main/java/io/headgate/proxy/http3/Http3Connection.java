@@ -66,7 +66,7 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
     private static final long MIN_KEEPALIVE_NANOS = 500_000_000L;
 
     /** A frame type that clients ignore (RFC 9114, section 7.2.8). Netty cannot send a PING. */
-    private static final int RESERVED_FRAME = 0x21;
+    private static final int RESERVED_FRAME = 0x40;
 
     /** A larger header section closes the connection, as a multiple of the size above which it gets a 431. */
     private static final int HEAD_LIMIT_FACTOR = 2;
