@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /** A running client, whose standard output and standard error go to one file. */
 final class ClientProgram implements AutoCloseable {
-    private static final int TIMEOUT_SECONDS = 120;
+    private static final int TIMEOUT_SECONDS = 60;
     private static final int SHOWN_CHARACTERS = 4000;
 
     private final List<String> command;

@@ -14,10 +14,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -138,17 +138,11 @@ class Http3ClientsTest {
         assertThat(log.lines().filter(line -> line.contains("[:status: 200]"))).hasSize(500);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aDownloadContinuesAfterNgtcp2ChangesItsPort(boolean isAnnounced) throws Exception {
+    @Test
+    void aDownloadContinuesAfterNgtcp2MigratesToAnotherPort() throws Exception {
         PacedDownload download = node.backend.newDownload();
-        List<String> arguments = new ArrayList<>(List.of("-q", "--change-local-addr=200ms", url(download.path)));
-        if (!isAnnounced) {
-            // A client that only downloads sends nothing by itself, so the server could not learn its new port.
-            arguments.addAll(List.of("--nat-rebinding", "--key-update=300ms"));
-        }
         try (var path = new UdpForwarder(node.port, 0)) {
-            ClientProgram client = node.gtlsclient(path.port(), arguments.toArray(String[]::new));
+            ClientProgram client = node.gtlsclient(path.port(), "-q", "--change-local-addr=200ms", url(download.path));
             Await.until(client::toString, () -> {
                 download.step();
                 return path.clientPorts() == 2;
@@ -160,11 +154,41 @@ class Http3ClientsTest {
     }
 
     @Test
+    @Tag("exhaustive")
+    void anIdleClientChangesItsPortUnannounced() throws Exception {
+        try (var path = new UdpForwarder(node.port, 0)) {
+            node.gtlsclient(
+                            path.port(),
+                            "-q",
+                            "--change-local-addr=200ms",
+                            "--nat-rebinding",
+                            "--delay-stream=400ms",
+                            url("/content"))
+                    .awaitSuccess();
+            node.assertSavedContent("content");
+            assertThat(path.clientPorts()).isEqualTo(2);
+        }
+    }
+
+    /** The packets in flight to the old port are lost. */
+    @Test
     void aDownloadContinuesAfterAGatewayChangesItsPort() throws Exception {
         try (var path = new UdpForwarder(node.port, 0)) {
             path.rebindAfter(CONTENT.length / 3, "127.0.0.1");
             node.gtlsclient(path.port(), "-q", url("/content")).awaitSuccess();
             node.assertSavedContent("content");
+        }
+    }
+
+    @ParameterizedTest
+    @Tag("exhaustive")
+    @ValueSource(ints = {0, 1, 2, 3})
+    void curlRepeatsALostPartOfItsHello(int position) throws Exception {
+        for (int port : new int[] {node.port, node.retryPort}) {
+            try (var path = new UdpForwarder(port, 0)) {
+                path.loseFromClients(Set.of(position));
+                assertThat(node.curl(path.port(), url("/")).awaitSuccess()).isEqualTo(TEXT);
+            }
         }
     }
 
@@ -259,7 +283,7 @@ class Http3ClientsTest {
                 """.formatted(node.directory));
         try (var php = new ClientProgram(node.directory, List.of("php-fpm", "-n", "-F", "-R", "-y", "" + settings))) {
             Await.until(php::toString, () -> Files.exists(node.directory.resolve("php.sock")));
-            assertThat(curl("-d", "word=posted", url("/protocol.php"))).isEqualTo("HTTP/3 on posted");
+            assertThat(curl("-d", "word=posted", url("/protocol.php"))).isEqualTo("HTTP/3.0 on posted");
         }
     }
 

@@ -14,6 +14,7 @@ import java.nio.channels.Selector;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 
 /**
  * A NAT gateway between QUIC clients and a loopback port. It can lose packets and change its clients' outer addresses.
@@ -38,6 +39,8 @@ final class UdpForwarder implements AutoCloseable {
     private InetAddress nextOuterAddress = outerAddress;
     private long bytesUntilRebind = Long.MAX_VALUE;
     private long bytesUntilCut = Long.MAX_VALUE;
+    private Set<Integer> lostPositions = Set.of();
+    private int clientPackets;
     private int lostPackets;
     private int retryPackets;
     private volatile boolean isClosed;
@@ -93,6 +96,11 @@ final class UdpForwarder implements AutoCloseable {
         }
     }
 
+    /** Drops the clients' packets at these positions, of which the first is 0. */
+    synchronized void loseFromClients(Set<Integer> positions) {
+        lostPositions = Set.copyOf(positions);
+    }
+
     /** Drops all packets after this many further bytes, until it is called again. */
     synchronized void cutAfter(long bytes) {
         bytesUntilCut = bytes;
@@ -126,7 +134,7 @@ final class UdpForwarder implements AutoCloseable {
             }
             bytesUntilCut -= packet.flip().remaining();
             bytesUntilRebind -= packet.remaining();
-            if (random.nextDouble() < loss) {
+            if ((key.attachment() == null && lostPositions.contains(clientPackets++)) || random.nextDouble() < loss) {
                 lostPackets++;
             } else if (key.attachment() instanceof SocketAddress client) {
                 retryPackets += (packet.get(0) & RETRY) == RETRY ? 1 : 0;
