@@ -65,7 +65,8 @@ final class InitialPackets {
      * @param largestNumber of the client's earlier packets, or -1
      */
     @Nullable
-    Opened open(LongHeader first, long largestNumber, LongHeader header, byte[] datagram) throws GeneralSecurityException {
+    Opened open(LongHeader first, long largestNumber, LongHeader header, byte[] datagram)
+            throws GeneralSecurityException {
         int numberAt = header.numberAt();
         if (header.end() - numberAt < MAX_NUMBER_BYTES + TAG_BYTES) {
             return null;
@@ -152,8 +153,9 @@ final class InitialPackets {
 
     /** Returns the reply to a packet of another version. */
     static byte[] versionNegotiation(LongHeader header) {
-        return ByteBufUtil.getBytes(start(INITIAL, /* version= */ 0, header.source(), header.destination())
-                .writeInt(LongHeader.VERSION_1));
+        ByteBuf out = start(
+                INITIAL, /* version= */ 0, /* destination= */ header.source(), /* source= */ header.destination());
+        return ByteBufUtil.getBytes(out.writeInt(LongHeader.VERSION_1));
     }
 
     private static ByteBuf start(int first, int version, byte[] destination, byte[] source) {

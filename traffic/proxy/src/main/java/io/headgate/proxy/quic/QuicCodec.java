@@ -54,6 +54,7 @@ final class QuicCodec extends AbstractChannel {
 
     record Settings(InetSocketAddress local, int streams, long idleTimeoutNanos) {}
 
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Opening(QuicConnection connection, byte[] id) {}
 
     private final QuicEndpoint endpoint;

@@ -85,7 +85,8 @@ public final class QuicConnection {
     /** Returns an address with the port 0, which no client has, and a connection's number as its IP address. */
     private static InetSocketAddress alias(int connection) {
         try {
-            byte[] number = ByteBuffer.allocate(Integer.BYTES).putInt(connection).array();
+            byte[] number =
+                    ByteBuffer.allocate(Integer.BYTES).putInt(connection).array();
             return new InetSocketAddress(InetAddress.getByAddress(number), 0);
         } catch (UnknownHostException e) {
             throw new AssertionError(e);

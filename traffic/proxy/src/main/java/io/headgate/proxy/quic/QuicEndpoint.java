@@ -261,7 +261,7 @@ final class QuicEndpoint implements ListenSocket {
         if (length >= MIN_RESET_BYTES) {
             var reply = new byte[length];
             worker.randomSource().nextBytes(reply);
-            reply[0] = (byte) (reply[0] & 0x3f | 0x40);
+            reply[0] = (byte) ((reply[0] & 0x3f) | 0x40);
             byte[] token = ids.resetToken(packet.nioBuffer(1, ConnectionIds.ID_BYTES));
             System.arraycopy(token, 0, reply, length - token.length, token.length);
             send(Unpooled.wrappedBuffer(reply), from, local);

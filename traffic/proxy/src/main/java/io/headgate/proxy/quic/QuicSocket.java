@@ -30,7 +30,7 @@ final class QuicSocket implements EpollIoHandle {
     /** The destination of datagrams. */
     @FunctionalInterface
     interface Receiver {
-        /** @param packet starts at index 0, and is valid only during the call */
+        /** Handles a datagram, which starts at index 0 and is valid only during the call. */
         void received(InetSocketAddress sender, InetAddress local, ByteBuf packet);
     }
 
