@@ -1,4 +1,6 @@
 package io.headgate.server.http3;
+import static io.headgate.server.http3.Http3Node.gatewayTo;
+import io.headgate.testkit.UdpForwarder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -50,9 +52,9 @@ class Http3BrowserTest {
     Http3BrowserTest(@TempDir Path directory) throws Exception {
         Counterparts.require("chromium");
         node = new Http3Node(directory);
-        lossy = new UdpForwarder(node.port, 0.02);
-        rebinding = new UdpForwarder(node.port, 0);
-        retrying = new UdpForwarder(node.retryPort, 0);
+        lossy = gatewayTo(node.port, /* loss= */ 0.02);
+        rebinding = gatewayTo(node.port, /* loss= */ 0);
+        retrying = gatewayTo(node.retryPort, /* loss= */ 0);
         // Chromium uses QUIC with a private CA only for a host that this list names, but then on any of its ports.
         String forced = String.join(",", origin(lossy.port()), origin(rebinding.port()), origin(retrying.port()));
         try (InputStream certificate = Files.newInputStream(node.identity.certificate())) {
@@ -126,8 +128,10 @@ class Http3BrowserTest {
     @Test
     void aDownloadContinuesAfterAGatewayChangesItsPort() throws Exception {
         try (HeadlessChromium.Tab tab = open(rebinding.port())) {
+            long before = node.migrations();
             rebinding.rebindAfter(ContentBackend.CONTENT.length / 3, "127.0.0.1");
             assertTransfers(tab);
+            node.awaitMigrationAfter(before);
         }
     }
 

@@ -1,4 +1,6 @@
 package io.headgate.server.http3;
+import static io.headgate.server.http3.Http3Node.gatewayTo;
+import io.headgate.testkit.UdpForwarder;
 
 import static io.headgate.server.http3.ContentBackend.CONTENT;
 import static io.headgate.server.http3.ContentBackend.TEXT;
@@ -103,15 +105,20 @@ class Http3ClientsTest {
     }
 
     @Test
-    void downloadsAndUploadsArriveUnchanged() throws Exception {
+    void curlDownloadsAndUploads() throws Exception {
         transferWithCurl(node.port);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void ngtcp2DownloadsAndUploads() throws Exception {
         transferWithNgtcp2(node.port);
     }
 
     @Test
     @Tag("exhaustive")
     void curlRecoversFromTwoPercentLoss() throws Exception {
-        try (var path = new UdpForwarder(node.port, 0.02)) {
+        try (UdpForwarder path = gatewayTo(node.port, /* loss= */ 0.02)) {
             transferWithCurl(path.port());
             assertThat(path.lostPackets()).isPositive();
         }
@@ -119,19 +126,21 @@ class Http3ClientsTest {
 
     @Test
     void ngtcp2RecoversFromTwoPercentLoss() throws Exception {
-        try (var path = new UdpForwarder(node.port, 0.02)) {
+        try (UdpForwarder path = gatewayTo(node.port, /* loss= */ 0.02)) {
             transferWithNgtcp2(path.port());
             assertThat(path.lostPackets()).isPositive();
         }
     }
 
     @Test
+    @Tag("exhaustive")
     void anUploadOfUnknownLengthArrivesUnchanged() throws Exception {
         curl("-o", "saved/echo", "-T", "content", "-H", "Transfer-Encoding: chunked", url("/echo"));
         node.assertSavedContent("echo");
     }
 
     @Test
+    @Tag("exhaustive")
     void oneConnectionCarriesManyMoreRequestsThanItsStreamLimit() throws Exception {
         String log = node.gtlsclient(node.port, "--nstreams=500", url("/version"))
                 .awaitSuccess();
@@ -139,9 +148,10 @@ class Http3ClientsTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aDownloadContinuesAfterNgtcp2MigratesToAnotherPort() throws Exception {
         PacedDownload download = node.backend.newDownload();
-        try (var path = new UdpForwarder(node.port, 0)) {
+        try (UdpForwarder path = gatewayTo(node.port, /* loss= */ 0)) {
             ClientProgram client = node.gtlsclient(path.port(), "-q", "--change-local-addr=200ms", url(download.path));
             Await.until(client::toString, () -> {
                 download.step();
@@ -156,7 +166,7 @@ class Http3ClientsTest {
     @Test
     @Tag("exhaustive")
     void anIdleClientChangesItsPortUnannounced() throws Exception {
-        try (var path = new UdpForwarder(node.port, 0)) {
+        try (UdpForwarder path = gatewayTo(node.port, /* loss= */ 0)) {
             node.gtlsclient(
                             path.port(),
                             "-q",
@@ -171,12 +181,35 @@ class Http3ClientsTest {
     }
 
     /** The packets in flight to the old port are lost. */
-    @Test
-    void aDownloadContinuesAfterAGatewayChangesItsPort() throws Exception {
-        try (var path = new UdpForwarder(node.port, 0)) {
+    @ParameterizedTest
+    @Tag("exhaustive")
+    @ValueSource(doubles = {0, 0.02})
+    void ngtcp2ContinuesADownloadAfterAGatewayChangesItsPort(double loss) throws Exception {
+        try (UdpForwarder path = gatewayTo(node.port, loss)) {
+            long before = node.migrations();
             path.rebindAfter(CONTENT.length / 3, "127.0.0.1");
             node.gtlsclient(path.port(), "-q", url("/content")).awaitSuccess();
             node.assertSavedContent("content");
+            node.awaitMigrationAfter(before);
+        }
+    }
+
+    @ParameterizedTest
+    @Tag("exhaustive")
+    @ValueSource(doubles = {0, 0.02})
+    void curlContinuesTransfersAfterAGatewayChangesItsPort(double loss) throws Exception {
+        try (UdpForwarder path = gatewayTo(node.port, loss)) {
+            long before = node.migrations();
+            path.rebindAfter(CONTENT.length / 3, "127.0.0.1");
+            node.curl(path.port(), "-o", "saved/content", url("/content")).awaitSuccess();
+            node.assertSavedContent("content");
+            node.awaitMigrationAfter(before);
+
+            path.rebindAfter(CONTENT.length / 3, "127.0.0.1");
+            node.curl(path.port(), "-o", "saved/echo", "--data-binary", "@content", url("/echo"))
+                    .awaitSuccess();
+            node.assertSavedContent("echo");
+            node.awaitMigrationAfter(before + 1);
         }
     }
 
@@ -185,7 +218,7 @@ class Http3ClientsTest {
     @ValueSource(ints = {0, 1, 2, 3})
     void curlRepeatsALostPartOfItsHello(int position) throws Exception {
         for (int port : new int[] {node.port, node.retryPort}) {
-            try (var path = new UdpForwarder(port, 0)) {
+            try (UdpForwarder path = gatewayTo(port, /* loss= */ 0)) {
                 path.loseFromClients(Set.of(position));
                 assertThat(node.curl(path.port(), url("/")).awaitSuccess()).isEqualTo(TEXT);
             }
@@ -193,8 +226,9 @@ class Http3ClientsTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void accessRulesLimitsAndTheLogSeeAClientsNewAddress() throws Exception {
-        try (var path = new UdpForwarder(node.port, 0)) {
+        try (UdpForwarder path = gatewayTo(node.port, /* loss= */ 0)) {
             path.rebindAfter(CONTENT.length / 3, "127.0.0.2");
             String urls = url("/{inside,limited,limited/again,content,inside/moved,limited/moved,client}");
 
@@ -211,8 +245,9 @@ class Http3ClientsTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void clientsFollowARetryPacket() throws Exception {
-        try (var path = new UdpForwarder(node.retryPort, 0)) {
+        try (UdpForwarder path = gatewayTo(node.retryPort, /* loss= */ 0)) {
             assertThat(node.curl(path.port(), url("/")).awaitSuccess()).isEqualTo(TEXT);
             assertThat(path.retryPackets()).isPositive();
         }
@@ -220,6 +255,7 @@ class Http3ClientsTest {
     }
 
     @ParameterizedTest
+    @Tag("exhaustive")
     @ValueSource(strings = {"0x1a2a3a4a", "v2"})
     void aClientOfAnotherVersionNegotiatesVersionOne(String version) throws Exception {
         String preferred = version.equals("v2") ? "v2,v1" : "v1";
@@ -229,29 +265,34 @@ class Http3ClientsTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void theKeyExchangeIsPostQuantumIfTheClientOffersThat() throws Exception {
         assertThat(curl("-v", url("/version"))).containsPattern("SSL connection using .* / X25519MLKEM768 ");
         assertThat(curl("-v", "--curves", "P-256", url("/version"))).contains("HTTP/3 200");
     }
 
     @Test
+    @Tag("exhaustive")
     void aClientWithoutAnAcceptableKeyShareRepeatsItsHello() throws Exception {
         assertThat(curl("--curves", "X448:X25519", url("/"))).isEqualTo(TEXT);
     }
 
     @Test
+    @Tag("exhaustive")
     void basicAuthenticationApplies() throws Exception {
         assertThat(curl("-i", url("/staff"))).startsWith("HTTP/3 401").contains("www-authenticate: Basic");
         assertThat(curl("-u", "ada:secret", url("/staff"))).isEqualTo(TEXT);
     }
 
     @Test
+    @Tag("exhaustive")
     void responsesAreCached() throws Exception {
         assertThat(curl("-i", url("/cached"), url("/cached")))
                 .containsSubsequence("fwd=uri-miss", TEXT, "cache-status: headgate; hit", TEXT);
     }
 
     @Test
+    @Tag("exhaustive")
     void responsesAreCompressed() throws Exception {
         assertThat(curl("-i", "--compressed", url("/compressed")))
                 .contains("content-encoding: ")
@@ -259,6 +300,7 @@ class Http3ClientsTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void filesAreServedWholeAndInRanges() throws Exception {
         curl("-o", "saved/file", url("/file"));
         node.assertSavedContent("file");
@@ -268,6 +310,7 @@ class Http3ClientsTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void phpSeesTheProtocol() throws Exception {
         Counterparts.require("php-fpm");
         Files.writeString(
@@ -288,6 +331,7 @@ class Http3ClientsTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aManagedCertificateIsPresented() throws Exception {
         Await.until(
                 node.process()::said,
@@ -299,6 +343,7 @@ class Http3ClientsTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aHostRequiresAClientCertificateOfItsCa() throws Exception {
         node.ca.issue("ada", "extendedKeyUsage=clientAuth");
         OpenSslCa.selfSigned(node.directory, "eve", "extendedKeyUsage=clientAuth");
@@ -313,6 +358,7 @@ class Http3ClientsTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aReloadKeepsTheConnection() throws Exception {
         PacedDownload download = node.backend.newDownload();
         String version = url("/version");

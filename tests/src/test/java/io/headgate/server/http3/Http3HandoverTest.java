@@ -1,4 +1,6 @@
 package io.headgate.server.http3;
+import static io.headgate.server.http3.Http3Node.gatewayTo;
+import io.headgate.testkit.UdpForwarder;
 
 import static io.headgate.server.http3.ContentBackend.CONTENT;
 import static io.headgate.server.http3.ContentBackend.TEXT;
@@ -97,7 +99,7 @@ class Http3HandoverTest {
     void aClientOfThePreviousProcessCanChangeItsAddress() throws Exception {
         node.start();
         ContentBackend.PacedDownload download = node.backend.newDownload();
-        try (var path = new UdpForwarder(node.port, 0.02)) {
+        try (UdpForwarder path = gatewayTo(node.port, /* loss= */ 0.02)) {
             ClientProgram client = node.gtlsclient(path.port(), "-q", "--timeout=10m", url(download.path));
             Http3Node.awaitStart(download, client);
             handOver();
@@ -113,7 +115,7 @@ class Http3HandoverTest {
     @Tag("exhaustive")
     void aClientOfAKilledNodeGetsAStatelessResetAfterTheRestart() throws Exception {
         node.start();
-        try (var path = new UdpForwarder(node.port, 0)) {
+        try (UdpForwarder path = gatewayTo(node.port, /* loss= */ 0)) {
             // The client keeps repeating the part of its upload that is cut off.
             path.cutAfter(CONTENT.length / 30);
             ClientProgram client =

@@ -1,4 +1,8 @@
 package io.headgate.server.http3;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.ByteBuf;
+import org.junit.jupiter.api.Timeout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -101,6 +105,7 @@ class Http3MemoryTest {
     }
 
     @Test
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void residentMemoryStaysFlat() throws Exception {
         node.configure("5s", "hosts: { \"*\": { routes: [{ respond: { body: ok } }] } }");
         node.start("-Xms256m", "-Xmx256m", "-XX:+AlwaysPreTouch");
@@ -205,7 +210,12 @@ class Http3MemoryTest {
     private static final class Silencer extends ChannelDuplexHandler {
         private static final int RETRY = 0xf0;
 
+        private static final int DESTINATION_LENGTH_AT = 5;
+
         private final CompletableFuture<Boolean> silenced;
+
+        /** The client's last packet. The node also still sends to earlier clients that had the same port. */
+        private ByteBuf sent = Unpooled.EMPTY_BUFFER;
 
         Silencer(CompletableFuture<Boolean> silenced) {
             this.silenced = silenced;
@@ -213,12 +223,24 @@ class Http3MemoryTest {
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object packet) {
-            if ((((DatagramPacket) packet).content().getByte(0) & RETRY) == RETRY) {
+            ByteBuf reply = ((DatagramPacket) packet).content();
+            if ((reply.getByte(0) & RETRY) == RETRY) {
                 context.fireChannelRead(packet);
-            } else {
-                ReferenceCountUtil.release(packet);
+                return;
+            }
+            if (isForThisClient(reply)) {
                 silenced.complete(true);
             }
+            ReferenceCountUtil.release(packet);
+        }
+
+        private boolean isForThisClient(ByteBuf reply) {
+            boolean hasLongHeader = reply.getByte(0) < 0;
+            if (!hasLongHeader) {
+                return false;
+            }
+            ByteBuf destination = reply.slice(DESTINATION_LENGTH_AT + 1, reply.getByte(DESTINATION_LENGTH_AT));
+            return ByteBufUtil.indexOf(destination, sent) >= 0;
         }
 
         @Override
@@ -227,6 +249,7 @@ class Http3MemoryTest {
                 ReferenceCountUtil.release(packet);
                 promise.trySuccess();
             } else {
+                sent = Unpooled.copiedBuffer(((DatagramPacket) packet).content());
                 context.write(packet, promise);
             }
         }

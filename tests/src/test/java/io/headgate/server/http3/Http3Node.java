@@ -1,4 +1,7 @@
 package io.headgate.server.http3;
+import java.net.InetSocketAddress;
+import java.net.InetAddress;
+import io.headgate.testkit.UdpForwarder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -130,6 +133,20 @@ final class Http3Node implements AutoCloseable {
                 .map(line -> Long.valueOf(line.substring(line.lastIndexOf(' ') + 1)))
                 .reduce(Long::sum)
                 .orElseThrow(() -> new AssertionError("no metric " + name));
+    }
+
+    long migrations() throws IOException, InterruptedException {
+        return metric("headgate_listener_quic_migrations_total");
+    }
+
+    /** Waits until the node has counted more migrations than {@code before}. */
+    void awaitMigrationAfter(long before) throws Exception {
+        Await.until("a migration", () -> migrations() > before);
+    }
+
+    /** Starts a NAT gateway to a loopback port, which drops packets with the probability {@code loss}. */
+    static UdpForwarder gatewayTo(int port, double loss) throws IOException {
+        return new UdpForwarder(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), loss);
     }
 
     static String url(String path) {

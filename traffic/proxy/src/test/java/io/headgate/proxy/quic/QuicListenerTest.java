@@ -15,7 +15,7 @@ import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
 import io.headgate.proxy.testing.StreamClient;
-import io.headgate.proxy.testing.UdpForwarder;
+import io.headgate.testkit.UdpForwarder;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,4 +1,4 @@
-package io.headgate.server.http3;
+package io.headgate.testkit;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,23 +17,27 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * A NAT gateway between QUIC clients and a loopback port. It can lose packets and change its clients' outer addresses.
- * Thread-safe.
+ * A NAT gateway on loopback between QUIC clients and a server. It can lose packets and change its clients' outer
+ * addresses. Thread-safe.
  */
-final class UdpForwarder implements AutoCloseable {
+public final class UdpForwarder implements AutoCloseable {
     private static final int BUFFER_BYTES = 4 << 20;
 
-    /** The upper bits of the first byte of a Retry packet. */
-    private static final int RETRY = 0xf0;
+    /** The upper bits of the first byte of a Retry packet, without the one that a server may grease. */
+    private static final int RETRY = 0xb0;
 
     private final InetSocketAddress server;
     private final double loss;
     private final Selector selector = Selector.open();
     private final DatagramChannel inner;
+
+    /** Former channels stay bound, so that the kernel does not assign one of their ports again. */
     private final Map<SocketAddress, DatagramChannel> outerByClient = new HashMap<>();
+
     private final ByteBuffer packet = ByteBuffer.allocateDirect(1 << 16);
     private final Random random = new Random(1);
-    private final Thread thread = Thread.ofPlatform().daemon().unstarted(this::run);
+    private final Thread thread =
+            Thread.ofPlatform().name("UDP forwarder").daemon().unstarted(this::run);
 
     private InetAddress outerAddress = InetAddress.getLoopbackAddress();
     private InetAddress nextOuterAddress = outerAddress;
@@ -45,9 +49,14 @@ final class UdpForwarder implements AutoCloseable {
     private int retryPackets;
     private volatile boolean isClosed;
 
-    /** @param loss the probability with which it drops a packet, in either direction */
-    UdpForwarder(int serverPort, double loss) throws IOException {
-        server = new InetSocketAddress(InetAddress.getLoopbackAddress(), serverPort);
+    /** Starts a gateway that loses nothing. */
+    public UdpForwarder(InetSocketAddress server) throws IOException {
+        this(server, /* loss= */ 0);
+    }
+
+    /** Starts a gateway that drops each packet, in either direction, with the probability {@code loss}. */
+    public UdpForwarder(InetSocketAddress server, double loss) throws IOException {
+        this.server = server;
         this.loss = loss;
         inner = open(InetAddress.getLoopbackAddress());
         inner.register(selector, SelectionKey.OP_READ);
@@ -62,51 +71,63 @@ final class UdpForwarder implements AutoCloseable {
         return channel;
     }
 
-    int port() {
+    /** Returns the address to which clients connect. */
+    public InetSocketAddress address() {
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), port());
+    }
+
+    public int port() {
         return inner.socket().getLocalPort();
     }
 
     /** Returns the number of ports from which clients have sent. */
-    synchronized int clientPorts() {
+    public synchronized int clientPorts() {
         return outerByClient.size();
     }
 
-    synchronized int lostPackets() {
+    public synchronized int lostPackets() {
         return lostPackets;
     }
 
-    synchronized int retryPackets() {
+    public synchronized int retryPackets() {
         return retryPackets;
     }
 
-    /**
-     * Moves to new outer ports on an address, at a client's first packet after this many further bytes. Packets to the
-     * old ports are lost.
-     */
-    synchronized void rebindAfter(long bytes, String address) {
-        bytesUntilRebind = bytes;
-        nextOuterAddress = InetAddress.ofLiteral(address);
+    /** Moves the only client to a new port on {@code source}, and returns it. Packets to the old port are lost. */
+    public synchronized InetSocketAddress rebind(InetAddress source) throws IOException {
+        if (outerByClient.size() != 1) {
+            throw new IllegalStateException("clients: " + outerByClient.keySet() + " (expected: one)");
+        }
+        rebindAll(source);
+        return (InetSocketAddress) outerByClient.values().iterator().next().getLocalAddress();
     }
 
-    private void rebind() throws IOException {
+    /** Moves all clients to new ports on {@code source}, at a client's first packet after this many further bytes. */
+    public synchronized void rebindAfter(long bytes, String source) {
+        bytesUntilRebind = bytes;
+        nextOuterAddress = InetAddress.ofLiteral(source);
+    }
+
+    private void rebindAll(InetAddress source) throws IOException {
         bytesUntilRebind = Long.MAX_VALUE;
-        outerAddress = nextOuterAddress;
+        outerAddress = source;
         for (Map.Entry<SocketAddress, DatagramChannel> mapping : outerByClient.entrySet()) {
-            mapping.setValue(connect(mapping.getKey())).close();
+            mapping.setValue(connect(mapping.getKey())).keyFor(selector).interestOps(0);
         }
+        selector.wakeup();
     }
 
     /** Drops the clients' packets at these positions, of which the first is 0. */
-    synchronized void loseFromClients(Set<Integer> positions) {
+    public synchronized void loseFromClients(Set<Integer> positions) {
         lostPositions = Set.copyOf(positions);
     }
 
     /** Drops all packets after this many further bytes, until it is called again. */
-    synchronized void cutAfter(long bytes) {
+    public synchronized void cutAfter(long bytes) {
         bytesUntilCut = bytes;
     }
 
-    synchronized boolean isCut() {
+    public synchronized boolean isCut() {
         return bytesUntilCut <= 0;
     }
 
@@ -128,7 +149,8 @@ final class UdpForwarder implements AutoCloseable {
 
     private synchronized void forward(SelectionKey key) {
         try {
-            SocketAddress sender = key.isValid() ? ((DatagramChannel) key.channel()).receive(packet.clear()) : null;
+            SocketAddress sender =
+                    key.interestOps() == 0 ? null : ((DatagramChannel) key.channel()).receive(packet.clear());
             if (sender == null || isCut()) {
                 return;
             }
@@ -141,7 +163,7 @@ final class UdpForwarder implements AutoCloseable {
                 inner.send(packet, client);
             } else {
                 if (bytesUntilRebind <= 0) {
-                    rebind();
+                    rebindAll(nextOuterAddress);
                 }
                 if (!outerByClient.containsKey(sender)) {
                     outerByClient.put(sender, connect(sender));
