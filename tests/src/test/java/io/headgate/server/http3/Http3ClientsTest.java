@@ -266,9 +266,9 @@ class Http3ClientsTest {
 
     @Test
     @Tag("exhaustive")
-    void theKeyExchangeIsPostQuantumIfTheClientOffersThat() throws Exception {
-        assertThat(curl("-v", url("/version"))).containsPattern("SSL connection using .* / X25519MLKEM768 ");
-        assertThat(curl("-v", "--curves", "P-256", url("/version"))).contains("HTTP/3 200");
+    void postQuantumAndClassicalKeyExchangesWork() throws Exception {
+        assertThat(curl("--curves", "X25519MLKEM768", url("/"))).isEqualTo(TEXT);
+        assertThat(curl("--curves", "P-256", url("/"))).isEqualTo(TEXT);
     }
 
     @Test

@@ -130,7 +130,7 @@ final class Http3Node implements AutoCloseable {
         return admin("/metrics")
                 .lines()
                 .filter(line -> line.startsWith(name + "{") || line.startsWith(name + " "))
-                .map(line -> Long.valueOf(line.substring(line.lastIndexOf(' ') + 1)))
+                .map(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
                 .reduce(Long::sum)
                 .orElseThrow(() -> new AssertionError("no metric " + name));
     }
