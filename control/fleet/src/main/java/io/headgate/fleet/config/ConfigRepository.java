@@ -42,9 +42,9 @@ public final class ConfigRepository {
     /**
      * Nodes report this level. Level 1 has endpoint drains and the system tables that the console reads, level 2 data
      * stores, level 3 carried files, level 4 staged rollouts, level 5 gradual returns and the load of sites, level 6
-     * tracing, level 7 forecasts that spend their budget, and level 8 the response cache and HTTP/3.
+     * tracing, level 7 forecasts that spend their budget, level 8 the response cache, and level 9 HTTP/3.
      */
-    public static final int FEATURE_LEVEL = 8;
+    public static final int FEATURE_LEVEL = 9;
 
     /** The first {@link #FEATURE_LEVEL} with gradual returns and the load of sites. */
     public static final int STEERING_LEVEL = 5;

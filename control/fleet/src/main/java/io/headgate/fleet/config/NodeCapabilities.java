@@ -58,7 +58,7 @@ record NodeCapabilities(
     }
 
     boolean readsHttp3() {
-        return featureLevel != null && featureLevel >= 8;
+        return featureLevel != null && featureLevel >= 9;
     }
 
     boolean readsCarriedFiles() {

@@ -522,7 +522,7 @@ class ConfigEditorTest {
     @Test
     void theKeyHttp3IsSharedOnlyWhenEveryNodeReadsIt() {
         apply(FRONT);
-        NodeReport old = NodeReport.builder("old", "id").featureLevel(7).build();
+        NodeReport old = NodeReport.builder("old", "id").featureLevel(8).build();
         store.put(old.key(), old.value());
         String change = """
                 listeners: { secure: { bind: "127.0.0.1:8443", protocol: https, http3: %s } }

@@ -9,6 +9,11 @@ record GatewayPort(ObjectKey gateway, int number, boolean isUdp) {
         return isUdp ? "UDP" : "TCP";
     }
 
+    /** Returns the UDP port with the same number. */
+    GatewayPort overUdp() {
+        return new GatewayPort(gateway, number, /* isUdp= */ true);
+    }
+
     /** Returns the name of the Headgate listener. It is unique, because a namespace contains no dot. */
     String listenerName() {
         return "gateway." + gateway.namespace() + "." + gateway.name() + "." + number + (isUdp ? ".udp" : "");

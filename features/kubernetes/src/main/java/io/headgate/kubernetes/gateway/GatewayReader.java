@@ -1,4 +1,5 @@
 package io.headgate.kubernetes.gateway;
+import io.headgate.kubernetes.settings.ControllerSettings;
 
 import io.headgate.base.ErrorText;
 import io.headgate.configuration.model.ClientAuthConfig;
@@ -33,21 +34,22 @@ final class GatewayReader {
     }
 
     /** Reads a Gateway whose class, which is this controller's, has the condition {@code classAccepted}. */
-    static ParsedGateway read(ClusterView view, ClusterObject gateway, StatusCondition classAccepted) {
+    static ParsedGateway read(ClusterView view, ControllerSettings settings, ClusterObject gateway, StatusCondition classAccepted) {
         try {
-            return new GatewayReader(view, gateway).read(classAccepted);
+            return new GatewayReader(view, gateway).read(settings, classAccepted);
         } catch (RuntimeException e) { // no Gateway may stop the translation of the others
             return new ParsedGateway(
                     gateway,
                     List.of(),
                     Map.of(),
+                    Http3Ports.NONE,
                     /* backendCertificate= */ null,
                     StatusCondition.notAccepted("Invalid", "Could not translate the Gateway: " + ErrorText.of(e)),
                     StatusCondition.IS_RESOLVED);
         }
     }
 
-    private ParsedGateway read(StatusCondition classAccepted) {
+    private ParsedGateway read(ControllerSettings settings, StatusCondition classAccepted) {
         List<GatewayListener> declared = new ArrayList<>();
         for (JsonNode json : gateway.spec().path("listeners")) {
             declared.add(listener("spec.listeners[" + declared.size() + "]", json));
@@ -59,6 +61,7 @@ final class GatewayReader {
                 gateway,
                 listeners,
                 Map.copyOf(clientAuth),
+                Http3Ports.of(settings, gateway, listeners),
                 backend.values().isEmpty() ? null : backend.values().getFirst(),
                 classAccepted.isTrue() ? accepted(listeners) : classAccepted,
                 backend.resolvedRefs().isTrue() ? resolvedRefs(listeners) : backend.resolvedRefs());
@@ -158,9 +161,11 @@ final class GatewayReader {
             throw InvalidObjectException.expected(field + ".mode", mode, supported + ", with protocol " + protocol);
         }
         for (String option : tls.path("options").propertyNames()) {
-            // An option with a prefix is for the implementation that the prefix names.
-            if (!option.contains("/") || option.startsWith("headgate.io/")) {
-                throw InvalidObjectException.expected(field + ".options", option, "no options for Headgate");
+            if (option.equals(Http3Ports.OPTION)) {
+                Http3Ports.checkOption(field + ".options", tls.path("options").path(option).asString(""), protocol);
+            } else if (!option.contains("/") || option.startsWith("headgate.io/")) {
+                // An option with another prefix is for the implementation that the prefix names.
+                throw InvalidObjectException.expected(field + ".options", option, Http3Ports.OPTION);
             }
         }
     }

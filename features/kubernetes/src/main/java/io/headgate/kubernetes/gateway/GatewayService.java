@@ -52,8 +52,11 @@ record GatewayService(
     /** The most that the API server accepts in one EndpointSlice. */
     private static final int MAX_ENDPOINTS = 1_000;
 
-    /** The most listeners of a Gateway. A Service with more ports has only copied the label, and reserves none. */
-    private static final int MAX_PORTS = 64;
+    /**
+     * Two for each of a Gateway's 64 listeners, with HTTP/3. A Service with more ports has only copied the label, and
+     * reserves none.
+     */
+    private static final int MAX_PORTS = 128;
 
     private static final List<String> ADDRESS_TYPES = List.of("IPv4", "IPv6");
 

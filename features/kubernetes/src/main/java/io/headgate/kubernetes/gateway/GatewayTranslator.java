@@ -153,7 +153,7 @@ public final class GatewayTranslator implements ClusterTranslator {
                     ParsedGateway gateway = parsedGateways.get(
                             cluster,
                             new GatewayKey(object.key(), classAccepted),
-                            view -> GatewayReader.read(view, current(view, object), classAccepted));
+                            view -> GatewayReader.read(view, settings, current(view, object), classAccepted));
                     gateways.put(object.key(), gateway);
                     notices.addAll(gateway.notices());
                 }
@@ -258,10 +258,11 @@ public final class GatewayTranslator implements ClusterTranslator {
         /** Adds a Gateway's Service, which leads only to stored ports, and its status. */
         private void publish(ParsedGateway gateway, Map<GatewayPort, Integer> stored, Map<GatewayPort, Integer> next) {
             ClusterObject object = gateway.object();
+            Map<GatewayPort, Integer> ports = gateway.http3().withUdp(stored);
             GatewayService service = services.get(
                     cluster,
-                    new ServiceKey(object.key(), stored),
-                    view -> GatewayService.of(view, settings, current(view, object), stored));
+                    new ServiceKey(object.key(), ports),
+                    view -> GatewayService.of(view, settings, current(view, object), ports));
             owned.addAll(service.objects());
             StatusCondition obstacle = lastingObstacle(gateway, service, next);
             if (obstacle != null) {

@@ -23,6 +23,7 @@ record ParsedGateway(
         ClusterObject object,
         List<GatewayListener> listeners,
         Map<Integer, ClientAuthConfig> clientAuth,
+        Http3Ports http3,
         ListenerConfig.@Nullable Certificate backendCertificate,
         StatusCondition accepted,
         StatusCondition resolvedRefs) {
@@ -47,6 +48,7 @@ record ParsedGateway(
         Stream.concat(listeners.stream().map(GatewayListener::finding), Stream.of(resolvedRefs))
                 .filter(condition -> !condition.isTrue() && !condition.reason().equals("ListenersNotResolved"))
                 .forEach(condition -> notices.add(condition.notice(object.id(), ObjectNotice.Severity.DEGRADED)));
+        notices.addAll(http3.notices());
         return List.copyOf(notices);
     }
 }

@@ -49,11 +49,9 @@ final class IngressListeners {
                 .http();
         ListenerConfig.Http https = new ListenerBuilder(
                         settings, POSITION, HTTPS, settings.ingresses().httpsPort())
-                        .minTls(defaults.minTls())
-                        .https(List.of(fallback), /* clientAuth= */ null, names(hosts, fallback.served()))
-                        .toBuilder()
-                        .http3(settings.ingresses().http3())
-                        .build();
+                .minTls(defaults.minTls())
+                .http3(settings.ingresses().http3())
+                .https(List.of(fallback), /* clientAuth= */ null, names(hosts, fallback.served()));
         return List.of(http.withExternalPort(EXTERNAL_HTTP_PORT), https.withExternalPort(EXTERNAL_HTTPS_PORT));
     }
 

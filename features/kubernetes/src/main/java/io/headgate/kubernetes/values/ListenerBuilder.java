@@ -40,6 +40,7 @@ public final class ListenerBuilder {
     private final String name;
     private final InetSocketAddress bind;
     private ListenerConfig.TlsVersion minTls = ListenerConfig.TlsVersion.TLS_1_2;
+    private boolean http3;
 
     /** Creates a builder for a listener on {@code port} of the pod. */
     public ListenerBuilder(ControllerSettings settings, SourcePosition position, String name, int port) {
@@ -52,6 +53,12 @@ public final class ListenerBuilder {
     /** Sets the oldest version of TLS that an https listener accepts. */
     public ListenerBuilder minTls(ListenerConfig.TlsVersion version) {
         minTls = version;
+        return this;
+    }
+
+    /** Sets whether an https listener serves HTTP/3 too. */
+    public ListenerBuilder http3(boolean http3) {
+        this.http3 = http3;
         return this;
     }
 
@@ -78,6 +85,7 @@ public final class ListenerBuilder {
 
     private Http http(Transport transport) {
         return Http.builder(position, name, bind, transport)
+                .http3(http3)
                 .trustedProxies(settings.trustedProxies())
                 .proxyProtocol(ProxyHeaderPolicy.listed(
                         CidrBlock.networks(settings.proxyProtocol() ? settings.trustedProxies() : List.of())))

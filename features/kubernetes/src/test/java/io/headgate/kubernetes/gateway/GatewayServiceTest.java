@@ -188,7 +188,7 @@ class GatewayServiceTest {
 
     @Test
     void aServiceWithMorePortsThanAnyGatewayReservesNone() {
-        String ports = IntStream.range(8080, 8180)
+        String ports = IntStream.range(8080, 8209)
                 .mapToObj(port -> "{ targetPort: " + port + " }")
                 .collect(Collectors.joining(", "));
         cluster.apply(manifest(
