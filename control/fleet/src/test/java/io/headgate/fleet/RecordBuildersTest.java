@@ -150,6 +150,7 @@ final class RecordBuildersTest {
         var edge = (ListenerConfig.Http) custom.listeners().getFirst();
         ListenerConfig.Http fullListener = edge.toBuilder()
                 .socketFile(new SocketFile(Path.of("/edge.sock"), 0600))
+                .http3(true)
                 .externalPort(7)
                 .build();
         assertCopies(listener, List.of(fullListener), each -> each.toBuilder().build());

@@ -62,11 +62,12 @@ final class HelmChartTest {
                 .parseArgs(arguments(pod).toArray(String[]::new))
                 .subcommand();
 
+        // --http3 excludes --proxy-protocol, and has a test of its own.
         assertThat(run.commandSpec().options())
                 .filteredOn(option -> !option.hidden() && !run.hasMatchedOption(option))
                 .extracting(OptionSpec::longestName)
                 .containsExactlyInAnyOrder(
-                        "--help", "--kubeconfig", "--context", "--controller-namespace", "--round-trips");
+                        "--help", "--kubeconfig", "--context", "--controller-namespace", "--round-trips", "--http3");
         assertThat(arguments(pod))
                 .contains("--workers=3", "--publish-address=lb.test", "--publish-address=192.0.2.1")
                 .endsWith("/etc/headgate/headgate.yaml");
@@ -185,6 +186,7 @@ final class HelmChartTest {
             ports.https=10443        | a port that gateway.ports
             ports.probe=8080         | a port that ports.http does not use
             ingress.http3=true,transport=nio | auto or epoll
+            ingress.http3=true,proxyProtocol=true,trustedProxies={10.0.0.0/8} | UDP has no PROXY header
             extraArgs={--warm-up=off} | extraArgs repeats --warm-up
             image=                   | image is required
             config.drain=5m          | Set terminationGracePeriodSeconds

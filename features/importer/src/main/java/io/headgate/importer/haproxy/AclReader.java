@@ -45,6 +45,7 @@ record AclReader(
             Map.entry("HTTP_1.0", "req.ver 1.0"),
             Map.entry("HTTP_1.1", "req.ver 1.1"),
             Map.entry("HTTP_2.0", "req.ver 2.0"),
+            Map.entry("HTTP_3.0", "req.ver 3.0"),
             Map.entry("HTTP_URL_SLASH", "url_beg /"),
             Map.entry("LOCALHOST", "src 127.0.0.0/8 ::1"),
             Map.entry("METH_GET", "method GET HEAD"));

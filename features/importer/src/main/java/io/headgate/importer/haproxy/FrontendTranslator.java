@@ -129,7 +129,9 @@ final class FrontendTranslator {
         List<PlannedRoute> routes =
                 bound.isHttp() ? http(start, listener) : new TcpFrontend(file, actions, start).addTo(listener);
         connections(bound.frontend(), address, listener);
-        QuicBind.of(bound.frontend()).forEach(quic -> quic.addTo(listener, address));
+        if (!QuicBind.areDisabled(file.global())) {
+            QuicBind.of(bound.frontend()).forEach(quic -> quic.addTo(listener, address));
+        }
         int port = file.files().unsetVariables().isStandIn(address.port()) ? 0 : address.port();
         String name = output.addListener(bound.frontend().name() + (port == 0 ? "" : "-" + port), listener);
         covered.forEach(other -> share(routesWithin(bound, other), name, port, other.address()));

@@ -42,6 +42,14 @@ record QuicBind(HaproxyDirective line, String host, int port) {
         return binds;
     }
 
+    /** Returns whether the global section makes HAProxy ignore all QUIC addresses. Release 3.3 renamed the keyword. */
+    static boolean areDisabled(HaproxySection global) {
+        return global.use("no-quic").isPresent()
+                || global.use("tune.quic.listen")
+                        .filter(listen -> listen.word(1).equals("off"))
+                        .isPresent();
+    }
+
     /** Reports the line unless one of the frontend's TCP addresses can take it. */
     void requireAmong(Collection<BindAddress> addresses) {
         if (addresses.stream().noneMatch(this::belongsTo)) {

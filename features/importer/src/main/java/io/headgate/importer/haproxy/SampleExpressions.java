@@ -48,7 +48,6 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
             Map.entry("f", "fe_name"),
             Map.entry("b", "be_name"),
             Map.entry("ST", "status"),
-            Map.entry("HV", "capture.req.ver"),
             Map.entry("s", "srv_name"),
             Map.entry("H", "hostname"),
             Map.entry("sslv", "ssl_fc_protocol"),
@@ -117,6 +116,7 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
         return switch (variable) {
             case "%ft" ->
                 FetchedSample.constant(branch.frontend().name() + (branch.bind().isTls() ? "~" : ""));
+            case "%HV" -> new FetchedSample.Version(List.of("HTTP/1.0", "HTTP/1.1", "HTTP/2.0", "HTTP/3.0"));
             case "%HQ" ->
                 branch.query().equals(RequestBranch.QUERY) && !branch.isObscured("query")
                         ? FetchedSample.variable("?query")
@@ -292,8 +292,9 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
                         ? FetchedSample.part(Subject.VARIABLE, "query")
                         : new FetchedSample.Text(branch.query());
             case "ver" -> new FetchedSample.Version(List.of("1.0", "1.1", "2.0", "3.0"));
+            // It knows no later version than 1.1.
             case "capture.req.ver" ->
-                new FetchedSample.Version(List.of("HTTP/1.0", "HTTP/1.1", "HTTP/2.0", "HTTP/3.0"));
+                new FetchedSample.Version(List.of("HTTP/1.0", "HTTP/1.1", "HTTP/1.1", "HTTP/1.1"));
             case "fc_http_major" ->
                 branch.isTcp() ? unavailable(name) : new FetchedSample.Version(List.of("1", "1", "2", "3"));
             case "baseq" ->

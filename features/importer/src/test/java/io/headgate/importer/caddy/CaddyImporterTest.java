@@ -437,6 +437,22 @@ final class CaddyImporterTest {
         site(lines);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "example.org, protocols h1 h2 h3, true",
+        "example.org, max_header_size 16KB, true",
+        "example.org, protocols h1 h2, false",
+        "http://example.org, protocols h1 h2 h3, false",
+        "example.org, listener_wrappers {; proxy_protocol {; fallback_policy require; }; tls; }, false"
+    })
+    void anHttpsListenerHasHttp3WhereCaddyHasIt(String site, String option, boolean hasHttp3) throws IOException {
+        String yaml = translate("{; servers {; " + option + "; }; }; " + site + " {; respond a; }")
+                .result()
+                .yaml();
+
+        assertThat(yaml.contains("http3: true")).as(yaml).isEqualTo(hasHttp3);
+    }
+
     @Test
     void headgateReadsTheVariablesThatAreNotSet() throws IOException {
         Imported imported = translate("{; email {$MAIL}; {$MORE}; }; {$MORE}; {$SITE}, www.{$SITE} {; root * {$ROOT};"

@@ -211,6 +211,23 @@ final class DeployedFormsTest {
         assertThat(imported.output()).contains("h2=").doesNotContain("h3", "quic=", "46,43", ",h2");
     }
 
+    @ParameterizedTest
+    @CsvSource({"no-quic, false", "tune.quic.listen off, false", "tune.quic.listen on, true"})
+    void theGlobalSectionCanDisableQuic(String setting, boolean hasHttp3) throws IOException {
+        ImportedProxy imported = ImportedProxy.of(directory, """
+                global
+                  %s
+                frontend web
+                  mode http
+                  bind :443 ssl crt a.pem
+                  bind quic4@:443 ssl crt a.pem
+                  http-request deny if HTTP_3.0
+                """.formatted(setting));
+
+        assertThat(imported.complete()).contains("HTTP/3");
+        assertThat(imported.output().contains("http3: true")).isEqualTo(hasHttp3);
+    }
+
     @Test
     void aMissingMapSelectsABackendByItsResult() throws IOException {
         assertThat(imported("use_backend %[hdr(host),map(/absent/h.map)]; server a a:80; backend b"))

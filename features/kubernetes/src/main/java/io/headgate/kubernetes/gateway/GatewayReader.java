@@ -1,5 +1,4 @@
 package io.headgate.kubernetes.gateway;
-import io.headgate.kubernetes.settings.ControllerSettings;
 
 import io.headgate.base.ErrorText;
 import io.headgate.configuration.model.ClientAuthConfig;
@@ -8,6 +7,7 @@ import io.headgate.configuration.model.HostPattern;
 import io.headgate.kubernetes.cluster.ClusterObject;
 import io.headgate.kubernetes.cluster.ClusterView;
 import io.headgate.kubernetes.cluster.ResourceKind;
+import io.headgate.kubernetes.settings.ControllerSettings;
 import io.headgate.kubernetes.values.InvalidObjectException;
 import io.headgate.kubernetes.values.ObjectValues;
 import io.headgate.pki.CertifiedKey;
@@ -34,7 +34,8 @@ final class GatewayReader {
     }
 
     /** Reads a Gateway whose class, which is this controller's, has the condition {@code classAccepted}. */
-    static ParsedGateway read(ClusterView view, ControllerSettings settings, ClusterObject gateway, StatusCondition classAccepted) {
+    static ParsedGateway read(
+            ClusterView view, ControllerSettings settings, ClusterObject gateway, StatusCondition classAccepted) {
         try {
             return new GatewayReader(view, gateway).read(settings, classAccepted);
         } catch (RuntimeException e) { // no Gateway may stop the translation of the others
@@ -162,7 +163,8 @@ final class GatewayReader {
         }
         for (String option : tls.path("options").propertyNames()) {
             if (option.equals(Http3Ports.OPTION)) {
-                Http3Ports.checkOption(field + ".options", tls.path("options").path(option).asString(""), protocol);
+                Http3Ports.checkOption(
+                        field + ".options", tls.path("options").path(option).asString(""), protocol);
             } else if (!option.contains("/") || option.startsWith("headgate.io/")) {
                 // An option with another prefix is for the implementation that the prefix names.
                 throw InvalidObjectException.expected(field + ".options", option, Http3Ports.OPTION);

@@ -1,6 +1,4 @@
 package io.headgate.kubernetes.gateway;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 import io.headgate.kubernetes.cluster.ClusterObject;
 import io.headgate.kubernetes.settings.ControllerSettings;
@@ -8,7 +6,9 @@ import io.headgate.kubernetes.translation.ObjectNotice;
 import io.headgate.kubernetes.values.InvalidObjectException;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -53,7 +53,8 @@ record Http3Ports(Set<GatewayPort> ports, List<ObjectNotice> notices) {
                 ports.add(listener.port());
             } else {
                 String message = "Listener " + listener.name() + " does not serve HTTP/3: " + obstacle;
-                notices.add(new ObjectNotice(gateway.id(), ObjectNotice.Severity.DEGRADED, "Http3Unavailable", message));
+                notices.add(
+                        new ObjectNotice(gateway.id(), ObjectNotice.Severity.DEGRADED, "Http3Unavailable", message));
             }
         }
         return new Http3Ports(Set.copyOf(ports), List.copyOf(notices));

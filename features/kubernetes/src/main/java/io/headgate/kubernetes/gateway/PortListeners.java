@@ -110,7 +110,8 @@ final class PortListeners {
         }
         if (has(ListenerProtocol.HTTPS)) {
             var names = new TlsNames(certificates(), passthrough(), /* isolated= */ true);
-            return builder.http3(gateway.http3().contains(port)).https(List.of(), gateway.clientAuth().get(port.number()), names)
+            return builder.http3(gateway.http3().contains(port))
+                    .https(List.of(), gateway.clientAuth().get(port.number()), names)
                     .withExternalPort(port.number());
         }
         if (has(ListenerProtocol.TLS)) {

@@ -52,7 +52,8 @@ class GatewayHttp3Test {
             assertThat(altSvc(cluster)).isEqualTo("h3=\":444\"; ma=86400");
 
             cluster.gateway("shop/web", HTTPS.formatted("yes"));
-            assertThat(cluster.listenerCondition("shop/web", "https", "Accepted")).isEqualTo("False/UnsupportedValue");
+            assertThat(cluster.listenerCondition("shop/web", "https", "Accepted"))
+                    .isEqualTo("False/UnsupportedValue");
         }
     }
 
@@ -63,7 +64,10 @@ class GatewayHttp3Test {
 
             assertThat(cluster.translation().listeners()).hasSize(2).noneMatch(ListenerConfig::http3);
             assertThat(ports(cluster).findValues("targetPort")).hasSize(2).doesNotHaveDuplicates();
-            assertThat(cluster.translation().notices()).singleElement().asString().contains("own has UDP port 444");
+            assertThat(cluster.translation().notices())
+                    .singleElement()
+                    .asString()
+                    .contains("own has UDP port 444");
         }
     }
 
@@ -87,7 +91,10 @@ class GatewayHttp3Test {
 
             assertThat(cluster.translation().listeners()).hasSize(1).noneMatch(ListenerConfig::http3);
             assertThat(ports(cluster)).hasSize(1);
-            assertThat(cluster.translation().notices()).singleElement().asString().contains("--proxy-protocol");
+            assertThat(cluster.translation().notices())
+                    .singleElement()
+                    .asString()
+                    .contains("--proxy-protocol");
         }
     }
 }
