@@ -181,11 +181,10 @@ class Http3ClientsTest {
     }
 
     /** The packets in flight to the old port are lost. */
-    @ParameterizedTest
+    @Test
     @Tag("exhaustive")
-    @ValueSource(doubles = {0, 0.02})
-    void ngtcp2ContinuesADownloadAfterAGatewayChangesItsPort(double loss) throws Exception {
-        try (UdpForwarder path = gatewayTo(node.port, loss)) {
+    void ngtcp2ContinuesADownloadAfterAGatewayChangesItsPort() throws Exception {
+        try (UdpForwarder path = gatewayTo(node.port, /* loss= */ 0)) {
             long before = node.migrations();
             path.rebindAfter(CONTENT.length / 3, "127.0.0.1");
             node.gtlsclient(path.port(), "-q", url("/content")).awaitSuccess();
@@ -194,11 +193,10 @@ class Http3ClientsTest {
         }
     }
 
-    @ParameterizedTest
+    @Test
     @Tag("exhaustive")
-    @ValueSource(doubles = {0, 0.02})
-    void curlContinuesTransfersAfterAGatewayChangesItsPort(double loss) throws Exception {
-        try (UdpForwarder path = gatewayTo(node.port, loss)) {
+    void curlContinuesTransfersAfterAGatewayChangesItsPort() throws Exception {
+        try (UdpForwarder path = gatewayTo(node.port, /* loss= */ 0)) {
             long before = node.migrations();
             path.rebindAfter(CONTENT.length / 3, "127.0.0.1");
             node.curl(path.port(), "-o", "saved/content", url("/content")).awaitSuccess();

@@ -128,9 +128,10 @@ class Http3MemoryTest {
         assertThat(node.process().said()).doesNotContain("Exception");
     }
 
+    /** Returns the anonymous memory, in RAM or swapped out. The kernel can drop the pages of files at any time. */
     private long residentKib() throws IOException {
         return Files.readAllLines(Path.of("/proc/" + node.process().now().pid() + "/status")).stream()
-                .filter(line -> line.startsWith("VmRSS:"))
+                .filter(line -> line.startsWith("RssAnon:") || line.startsWith("VmSwap:"))
                 .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
                 .sum();
     }
