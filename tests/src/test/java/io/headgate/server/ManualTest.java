@@ -77,7 +77,7 @@ final class ManualTest {
             backup,                operations/backup-restore.md
             leader election,       guides/leader-election.md
             troubleshooting,       operations/troubleshooting.md
-            HTTP/3,                reference/limitations.md
+            HTTP/3,                guides/http3.md
             """)
     void theIndexLeadsFromACommonTermToAPageThatUsesIt(String term, String page) {
         assertThat(read(INDEX).lines().filter(line -> line.contains("](" + page + ")")))

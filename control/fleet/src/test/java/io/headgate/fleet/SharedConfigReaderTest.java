@@ -13,6 +13,7 @@ import io.headgate.dns.wire.IpAddress;
 import io.headgate.fleet.config.ConfigRevision;
 import io.headgate.fleet.membership.LocalConfigCopy;
 import io.headgate.fleet.secrets.FleetSecrets;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -49,7 +50,7 @@ final class SharedConfigReaderTest {
     }
 
     private static ConfigResult read(Path data, int gossipPort) {
-        var overrides = new Overrides(new InetSocketAddress("127.0.0.1", gossipPort));
+        var overrides = new Overrides(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), gossipPort));
         var copy = LocalConfigCopy.of(ConfigRevision.NONE, new TreeMap<>(), FleetSecrets.first(""));
         return new SharedConfigReader(() -> overrides, Scope.COMPLETE, data.resolve("node.yaml"), data)
                 .read(copy, _ -> {}, new ConfigCache());

@@ -38,7 +38,7 @@ record TrafficTables(PageRequest request, FleetSnapshot fleet) {
                 .number("Requests since start", group -> Cell.of(group.sum("requests")));
     }
 
-    /** Returns the protocol of a row of the table {@code listeners}. */
+    /** Returns the protocol of a listener, with a note if it serves HTTP/3. */
     static String protocol(DataRow listener) {
         return listener.text("protocol") + (listener.flag("http3") ? " with HTTP/3" : "");
     }

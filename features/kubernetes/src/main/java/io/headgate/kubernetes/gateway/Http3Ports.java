@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
  * the Gateway's Service, which not every load balancer accepts. It uses the number of the TCP port in the pods too,
  * which {@link PortAssignments} never gives to a UDP listener.
  *
- * @param ports the TCP ports whose number also serves HTTP/3. An invalid listener keeps its entry, as it keeps its port.
+ * @param ports the TCP ports whose number also serves HTTP/3. An invalid listener keeps its entry.
  * @param notices for the listeners that have the option, but serve only TCP
  */
 record Http3Ports(Set<GatewayPort> ports, List<ObjectNotice> notices) {

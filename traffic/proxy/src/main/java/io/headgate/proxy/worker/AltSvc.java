@@ -5,7 +5,6 @@ import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.RequestOrigin;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The {@code Alt-Svc} header (RFC 7838) that announces HTTP/3 on one port. It is a response edit, so it replaces the
@@ -19,7 +18,7 @@ public final class AltSvc {
     private final HeaderEdits edits;
 
     /** The results of {@link #before}. It has at most one entry for each route of a configuration. */
-    private final Map<HeaderEdits, HeaderEdits> combined = new IdentityHashMap<>();
+    private final IdentityHashMap<HeaderEdits, HeaderEdits> combined = new IdentityHashMap<>();
 
     AltSvc(int port) {
         this.port = port;
