@@ -47,6 +47,7 @@ public final class UdpForwarder implements AutoCloseable {
     private int clientPackets;
     private int lostPackets;
     private int retryPackets;
+    private Runnable beforeFirstRetry = () -> {};
     private volatile boolean isClosed;
 
     /** Starts a gateway that loses nothing. */
@@ -117,6 +118,11 @@ public final class UdpForwarder implements AutoCloseable {
         selector.wakeup();
     }
 
+    /** Runs {@code action} while it holds the server's first Retry packet, and forwards nothing. */
+    public synchronized void beforeFirstRetry(Runnable action) {
+        beforeFirstRetry = action;
+    }
+
     /** Drops the clients' packets at these positions, of which the first is 0. */
     public synchronized void loseFromClients(Set<Integer> positions) {
         lostPositions = Set.copyOf(positions);
@@ -159,7 +165,9 @@ public final class UdpForwarder implements AutoCloseable {
             if ((key.attachment() == null && lostPositions.contains(clientPackets++)) || random.nextDouble() < loss) {
                 lostPackets++;
             } else if (key.attachment() instanceof SocketAddress client) {
-                retryPackets += (packet.get(0) & RETRY) == RETRY ? 1 : 0;
+                if ((packet.get(0) & RETRY) == RETRY && retryPackets++ == 0) {
+                    beforeFirstRetry.run();
+                }
                 inner.send(packet, client);
             } else {
                 if (bytesUntilRebind <= 0) {

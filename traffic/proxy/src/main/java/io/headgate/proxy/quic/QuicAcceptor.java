@@ -1,4 +1,5 @@
 package io.headgate.proxy.quic;
+import java.util.function.Predicate;
 
 import io.headgate.proxy.filter.NodeBudget;
 import io.headgate.proxy.io.TimerWheel;
@@ -42,6 +43,9 @@ final class QuicAcceptor {
     /** The longest wait for a certificate, as a multiple of the handshake timeout. */
     private static final int ON_DEMAND_TIMEOUT_FACTOR = 3;
 
+    /** The time for which the answer to a Retry packet is expected. It covers a slow path and one retransmission. */
+    private static final long RETRY_ANSWER_NANOS = 3_000_000_000L;
+
     private final QuicEndpoint endpoint;
     private final ProxyWorker worker;
     private final ConnectionIds ids;
@@ -53,6 +57,9 @@ final class QuicAcceptor {
 
     /** Null before the first client. */
     private @Nullable NodeBudget unvalidated;
+
+    /** Until this time, a client may still answer a Retry packet. */
+    private long retryAnswerDeadlineNanos = System.nanoTime();
 
     QuicAcceptor(QuicEndpoint endpoint, ProxyWorker worker, ConnectionIds ids) throws GeneralSecurityException {
         this.endpoint = endpoint;
@@ -130,6 +137,7 @@ final class QuicAcceptor {
     private void retry(HttpWorkerListener listener, LongHeader initial, InetSocketAddress from, InetAddress local)
             throws GeneralSecurityException {
         listener.stats().quicRetries++;
+        retryAnswerDeadlineNanos = worker.recentNanos() + RETRY_ANSWER_NANOS;
         byte[] id = ids.issue(endpoint.newRoute());
         byte[] token = ids.retryToken(from, id, initial.destination(), System.currentTimeMillis());
         endpoint.send(Unpooled.wrappedBuffer(InitialPackets.retry(initial, id, token)), from, local);
@@ -163,12 +171,27 @@ final class QuicAcceptor {
     }
 
     /** Forgets the clients that have had no reply. They repeat their packets, perhaps to another process. */
+    void dropUnanswered() {
+        drop(attempt -> !attempt.isRetried && attempt.acknowledgements == 0);
+    }
+
+    /** Forgets all clients that have no connection yet. */
     void dropUnfinished() {
+        drop(_ -> true);
+    }
+
+    private void drop(Predicate<Attempt> selected) {
         for (Attempt attempt : List.copyOf(attempts.values())) {
-            if (attempt.connection == null) {
+            if (attempt.connection == null && selected.test(attempt)) {
                 attempt.ended();
             }
         }
+    }
+
+    /** Returns whether a client without a connection may still continue its handshake. */
+    boolean expectsClients(long nowNanos) {
+        return retryAnswerDeadlineNanos - nowNanos > 0
+                || attempts.values().stream().anyMatch(attempt -> attempt.connection == null);
     }
 
     void close() {

@@ -1,4 +1,5 @@
 package io.headgate.proxy.quic;
+import io.headgate.proxy.io.TimerWheel;
 
 import io.headgate.proxy.route.Listener;
 import io.headgate.proxy.stats.DropReason;
@@ -53,6 +54,7 @@ final class QuicEndpoint implements ListenSocket {
     private final ArrayDeque<QuicConnection> active = new ArrayDeque<>();
 
     private final Runnable flush = this::flush;
+    private final Lingering lingering = new Lingering();
 
     /** Null before {@link #open}. */
     private @Nullable HttpWorkerListener listener;
@@ -141,8 +143,11 @@ final class QuicEndpoint implements ListenSocket {
     /** Stops accepting. The sockets stay open for the connections that use them. */
     @Override
     public void close() {
-        isRetired = true;
-        acceptor.dropUnfinished();
+        if (!isRetired) {
+            isRetired = true;
+            acceptor.dropUnanswered();
+            lingering.start();
+        }
         closeIfUnused();
     }
 
@@ -153,13 +158,58 @@ final class QuicEndpoint implements ListenSocket {
     }
 
     private void closeIfUnused() {
-        if (isRetired && !isClosed && connections.isEmpty()) {
+        if (isRetired && !isClosed && !lingering.isActive && connections.isEmpty()) {
             isClosed = true;
             server.closed(id);
             acceptor.close();
             sender.close();
             relay.close();
             sockets.forEach(QuicSocket::close);
+        }
+    }
+
+    /**
+     * Keeps a retired endpoint and its process for the clients that have had a reply but have no connection yet. They
+     * use one of this endpoint's connection IDs, so no other can complete their handshakes.
+     */
+    private final class Lingering extends TimerWheel.Timer implements ProxyWorker.Drainable {
+        private static final long POLL_NANOS = 250_000_000L;
+
+        private boolean isActive;
+
+        void start() {
+            long nowNanos = System.nanoTime();
+            if (acceptor.expectsClients(nowNanos)) {
+                isActive = true;
+                worker.opened(this);
+                worker.wheel().arm(this, nowNanos + POLL_NANOS);
+            }
+        }
+
+        @Override
+        public void expired(long nowNanos) {
+            if (acceptor.expectsClients(nowNanos)) {
+                worker.wheel().arm(this, nowNanos + POLL_NANOS);
+            } else {
+                disconnect();
+            }
+        }
+
+        @Override
+        public void drain() {}
+
+        @Override
+        public boolean isBusy() {
+            return false;
+        }
+
+        @Override
+        public void disconnect() {
+            isActive = false;
+            worker.wheel().remove(this);
+            acceptor.dropUnfinished();
+            closeIfUnused();
+            worker.closed(this);
         }
     }
 

@@ -79,6 +79,20 @@ final class QuicListenerTest {
         assertThat(proxy.listenerStats().http3Connections).isEqualTo(1);
     }
 
+    /** The Retry packet names this process, so the next one could not complete the handshake. */
+    @Test
+    void aClientThatGotARetryJustBeforeAHandoverConnects() throws IOException {
+        proxy.serve(configuration.maxConnections(3));
+        try (var gateway = new UdpForwarder(quicAddress(proxy))) {
+            gateway.beforeFirstRetry(proxy.proxy()::releaseSockets);
+
+            try (var client = RawHttp3Connection.to(gateway.address())) {
+                await("GOAWAY", () -> !client.goAways().isEmpty());
+            }
+            assertThat(gateway.retryPackets()).isPositive();
+        }
+    }
+
     @Test
     void aConnectionFollowsItsClientAndLaterRequestsHaveTheNewAddress() throws IOException {
         List<InetSocketAddress> peers = new CopyOnWriteArrayList<>();
