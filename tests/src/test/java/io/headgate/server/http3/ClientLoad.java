@@ -84,7 +84,8 @@ final class ClientLoad implements AutoCloseable {
     void awaitProgress() throws Exception {
         for (Map.Entry<AtomicInteger, Integer> before :
                 batches.stream().map(done -> Map.entry(done, done.get())).toList()) {
-            Await.until(() -> "a batch, after " + failures, () -> before.getKey().get() > before.getValue());
+            Await.until(
+                    () -> "a batch, after " + failures, () -> before.getKey().get() > before.getValue());
         }
     }
 

@@ -112,12 +112,11 @@ final class ContentBackend implements AutoCloseable {
                 download.send(exchange.getResponseBody());
                 return;
             }
-            byte[] body =
-                    switch (path) {
-                        case "/content" -> CONTENT;
-                        case "/echo" -> received;
-                        default -> TEXT.getBytes(UTF_8);
-                    };
+            byte[] body = switch (path) {
+                case "/content" -> CONTENT;
+                case "/echo" -> received;
+                default -> TEXT.getBytes(UTF_8);
+            };
             exchange.getResponseHeaders().set("content-type", "text/plain");
             exchange.getResponseHeaders().set("cache-control", path.equals("/cached") ? "max-age=600" : "no-store");
             exchange.sendResponseHeaders(200, body.length);

@@ -1,12 +1,12 @@
 package io.headgate.server.http3;
-import static io.headgate.server.http3.Http3Node.gatewayTo;
-import io.headgate.testkit.UdpForwarder;
 
+import static io.headgate.server.http3.Http3Node.gatewayTo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.server.testing.HeadlessChromium;
 import io.headgate.testkit.Await;
 import io.headgate.testkit.Counterparts;
+import io.headgate.testkit.UdpForwarder;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

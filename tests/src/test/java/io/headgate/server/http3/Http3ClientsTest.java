@@ -1,9 +1,8 @@
 package io.headgate.server.http3;
-import static io.headgate.server.http3.Http3Node.gatewayTo;
-import io.headgate.testkit.UdpForwarder;
 
 import static io.headgate.server.http3.ContentBackend.CONTENT;
 import static io.headgate.server.http3.ContentBackend.TEXT;
+import static io.headgate.server.http3.Http3Node.gatewayTo;
 import static io.headgate.server.http3.Http3Node.url;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +11,7 @@ import io.headgate.server.http3.ContentBackend.PacedDownload;
 import io.headgate.testkit.Await;
 import io.headgate.testkit.Counterparts;
 import io.headgate.testkit.OpenSslCa;
+import io.headgate.testkit.UdpForwarder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,7 +71,8 @@ class Http3ClientsTest {
     void start() throws Exception {
         byte[] hash = MessageDigest.getInstance("SHA-1").digest("secret".getBytes(UTF_8));
         Files.writeString(
-                node.directory.resolve("users"), "ada:{SHA}" + Base64.getEncoder().encodeToString(hash));
+                node.directory.resolve("users"),
+                "ada:{SHA}" + Base64.getEncoder().encodeToString(hash));
         Files.write(Files.createDirectory(node.directory.resolve("public")).resolve("file"), CONTENT);
         node.configure(CONFIGURATION.formatted("first"));
         node.start();
@@ -142,8 +143,8 @@ class Http3ClientsTest {
     @Test
     @Tag("exhaustive")
     void oneConnectionCarriesManyMoreRequestsThanItsStreamLimit() throws Exception {
-        String log = node.gtlsclient(node.port, "--nstreams=500", url("/version"))
-                .awaitSuccess();
+        String log =
+                node.gtlsclient(node.port, "--nstreams=500", url("/version")).awaitSuccess();
         assertThat(log.lines().filter(line -> line.contains("[:status: 200]"))).hasSize(500);
     }
 

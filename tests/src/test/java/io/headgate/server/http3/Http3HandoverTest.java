@@ -1,15 +1,15 @@
 package io.headgate.server.http3;
-import static io.headgate.server.http3.Http3Node.gatewayTo;
-import io.headgate.testkit.UdpForwarder;
 
 import static io.headgate.server.http3.ContentBackend.CONTENT;
 import static io.headgate.server.http3.ContentBackend.TEXT;
+import static io.headgate.server.http3.Http3Node.gatewayTo;
 import static io.headgate.server.http3.Http3Node.url;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.server.testing.NodeProcess;
 import io.headgate.testkit.Await;
 import io.headgate.testkit.Counterparts;
+import io.headgate.testkit.UdpForwarder;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
@@ -126,9 +126,7 @@ class Http3HandoverTest {
             path.cutAfter(Long.MAX_VALUE);
 
             var _ = client.awaitExit();
-            assertThat(client.output().lines())
-                    .as(client::toString)
-                    .anyMatch(line -> line.contains(" SR token="));
+            assertThat(client.output().lines()).as(client::toString).anyMatch(line -> line.contains(" SR token="));
         }
         assertThat(node.curl(node.port, url("/")).awaitSuccess()).isEqualTo(TEXT);
     }

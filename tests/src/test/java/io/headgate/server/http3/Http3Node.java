@@ -1,7 +1,4 @@
 package io.headgate.server.http3;
-import java.net.InetSocketAddress;
-import java.net.InetAddress;
-import io.headgate.testkit.UdpForwarder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,7 +7,10 @@ import io.headgate.server.testing.NodeProcess;
 import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import io.headgate.testkit.OpenSslCa;
+import io.headgate.testkit.UdpForwarder;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -63,9 +63,7 @@ final class Http3Node implements AutoCloseable {
     }
 
     void configure(String headTimeout, String rest) throws IOException {
-        Path next = Files.writeString(
-                directory.resolve("next.yaml"),
-                """
+        Path next = Files.writeString(directory.resolve("next.yaml"), """
                 admin: { bind: "127.0.0.1:%d" }
                 drain: 10m
                 listeners:
@@ -84,7 +82,8 @@ final class Http3Node implements AutoCloseable {
                 pools:
                   app: { endpoints: ["127.0.0.1:%d"] }
                 %s
-                """.formatted(adminPort, port, headTimeout, retryPort, backend.port(), rest));
+                """.formatted(
+                        adminPort, port, headTimeout, retryPort, backend.port(), rest));
         Files.move(next, directory.resolve("headgate.yaml"), StandardCopyOption.ATOMIC_MOVE);
     }
 
@@ -156,7 +155,9 @@ final class Http3Node implements AutoCloseable {
     /** Starts curl, which connects to a loopback port whatever the URL, and does not fall back to TCP. */
     ClientProgram curl(int to, String... arguments) throws IOException {
         return client(
-                "curl-http3 -q -sS --connect-timeout 20 --http3-only --noproxy * --cacert ca.pem --connect-to ::127.0.0.1:" + to, arguments);
+                "curl-http3 -q -sS --connect-timeout 20 --http3-only --noproxy * --cacert ca.pem --connect-to ::127.0.0.1:"
+                        + to,
+                arguments);
     }
 
     /** Starts ngtcp2's client. It saves each response under the last segment of its path, in {@link #saved}. */

@@ -1,5 +1,4 @@
 package io.headgate.proxy.quic;
-import java.util.function.Predicate;
 
 import io.headgate.proxy.filter.NodeBudget;
 import io.headgate.proxy.io.TimerWheel;
@@ -20,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**

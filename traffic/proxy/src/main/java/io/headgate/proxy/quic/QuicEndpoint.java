@@ -1,6 +1,6 @@
 package io.headgate.proxy.quic;
-import io.headgate.proxy.io.TimerWheel;
 
+import io.headgate.proxy.io.TimerWheel;
 import io.headgate.proxy.route.Listener;
 import io.headgate.proxy.stats.DropReason;
 import io.headgate.proxy.worker.HttpWorkerListener;
