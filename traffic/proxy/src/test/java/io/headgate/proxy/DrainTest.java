@@ -166,9 +166,13 @@ class DrainTest {
             // All but what the kernel and the proxy's write buffer still hold.
             int before = large.length() - (6 << 20);
             assertThat(client.read(before)).hasSize(before);
+            InetSocketAddress address = proxy.proxy().localAddress(SnapshotBuilder.LISTENER);
             Future<Boolean> drained = control.submit(() -> proxy.proxy().drain(Duration.ofSeconds(20)));
+            RunningProxy.await("the drain to begin", () -> isRefused(address));
             assertThat(head).startsWith("HTTP/1.1 200");
-            assertThat(client.readRest().length()).isEqualTo(6 << 20);
+            assertThat(client.read(6 << 20)).hasSize(6 << 20);
+            // If the response ended before its connection was drained, the proxy would wait for one more request.
+            client.close();
             assertThat(drained.get()).isTrue();
         }
     }
