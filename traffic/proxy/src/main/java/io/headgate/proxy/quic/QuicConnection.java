@@ -15,23 +15,14 @@ import io.netty.handler.codec.quic.QuicPathEvent;
 import io.netty.handler.codec.quic.QuicSslEngine;
 import io.netty.handler.codec.quic.QuicTransportParameters;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
-import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A client's QUIC connection: its handshake, its address, and the moment at which it sends. Confined to one loop.
- *
- * <p>quiche does not retransmit what was in flight on a path that a client has left (cloudflare/quiche issue 2452), so
- * a download would stall. Therefore quiche knows the client's current address by a constant {@link #alias}. It sees
- * another address only until it has validated that, and then returns to the path that has the packets in flight.
- */
+/** A client's QUIC connection: its handshake, its address, and the moment at which it sends. Confined to one loop. */
 public final class QuicConnection {
     /** A connection drains after this many, so that the client opens another while its requests can still move. */
     private static final int MAX_MIGRATIONS = QuicCodec.MAX_PATHS / 2;
@@ -42,7 +33,7 @@ public final class QuicConnection {
     private final long route;
     private final QuicHandshake.Accepted handshake;
     private final QuicCodec codec;
-    private final InetSocketAddress alias;
+    private final ConnectionPaths paths;
     private final Handshaking handshaking = new Handshaking();
 
     /** Null until the codec has read the first packet. */
@@ -50,12 +41,6 @@ public final class QuicConnection {
 
     /** Null until the handshake is complete. */
     private @Nullable QuicApplication application;
-
-    /** The address of the handshake, or the validated one to which the client has moved last. */
-    private InetSocketAddress peer;
-
-    /** The last other address from which a packet has come. */
-    private @Nullable UnvalidatedAddress candidate;
 
     /** The first error of the handshake. */
     private @Nullable Throwable failure;
@@ -78,27 +63,7 @@ public final class QuicConnection {
         this.handshake = handshake;
         this.codec = codec;
         worker = endpoint.worker();
-        peer = attempt.client;
-        alias = alias(ConnectionIds.connectionOf(route));
-    }
-
-    /** Returns an address with the port 0, which no client has, and a connection's number as its IP address. */
-    private static InetSocketAddress alias(int connection) {
-        try {
-            byte[] number =
-                    ByteBuffer.allocate(Integer.BYTES).putInt(connection).array();
-            return new InetSocketAddress(InetAddress.getByAddress(number), 0);
-        } catch (UnknownHostException e) {
-            throw new AssertionError(e);
-        }
-    }
-
-    static boolean isAlias(InetSocketAddress address) {
-        return address.getPort() == 0;
-    }
-
-    static int connectionOf(InetSocketAddress alias) {
-        return ByteBuffer.wrap(alias.getAddress().getAddress()).getInt();
+        paths = new ConnectionPaths(ConnectionIds.connectionOf(route), attempt.client);
     }
 
     /**
@@ -112,12 +77,12 @@ public final class QuicConnection {
         worker.opened(handshaking);
         worker.wheel().arm(handshaking, System.nanoTime() + listener().headTimeoutNanos());
         List<byte[]> all = List.copyOf(datagrams);
-        codec.open(this, id, alias, Unpooled.wrappedBuffer(all.getFirst()));
+        codec.open(this, id, paths.aliasOf(peer()), Unpooled.wrappedBuffer(all.getFirst()));
         if (channel == null) {
             closed();
         }
         for (byte[] datagram : all.subList(1, all.size())) {
-            received(peer, Unpooled.wrappedBuffer(datagram));
+            received(peer(), Unpooled.wrappedBuffer(datagram));
             if (repliesToEach && !isClosed) {
                 send();
             }
@@ -148,7 +113,13 @@ public final class QuicConnection {
     }
 
     public InetSocketAddress peer() {
-        return peer;
+        return paths.current();
+    }
+
+    /** Returns the recipient of the packet that the codec is writing, or null if the packet must be dropped. */
+    @Nullable
+    InetSocketAddress recipient() {
+        return paths.hasOthers() ? paths.addressOf(QuicheAccess.recipient(channel())) : peer();
     }
 
     public InetSocketAddress local() {
@@ -192,18 +163,7 @@ public final class QuicConnection {
         }
         receivedNanos = worker.recentNanos();
         sendSoon();
-        if (from.equals(peer)) {
-            codec.read(alias, packet);
-            return;
-        }
-        if (isAlias(from)) {
-            return;
-        }
-        if (candidate == null || !candidate.equals(from)) {
-            candidate = new UnvalidatedAddress(from);
-        }
-        candidate.received(packet.readableBytes());
-        codec.read(candidate, packet);
+        codec.read(paths.aliasOf(from), packet);
     }
 
     /** Collects the connection's output until the end of this iteration of the loop. Call it before each write. */
@@ -247,7 +207,7 @@ public final class QuicConnection {
     private void established() {
         attempt.validated();
         worker.wheel().remove(handshaking);
-        worker.sampleHandshake(channel(), peer.getAddress(), this::roundTripMicros);
+        worker.sampleHandshake(channel(), peer().getAddress(), this::roundTripMicros);
         application = endpoint.server().applications().start(this, handshake.established());
         worker.closed(handshaking);
         if (endpoint.isRetired() || worker.draining() || listener().isRemoved()) {
@@ -255,18 +215,10 @@ public final class QuicConnection {
         }
     }
 
-    private void validated(InetSocketAddress address) {
-        if (candidate != null && candidate.equals(address)) {
-            candidate.validated();
-        }
-    }
-
-    private void migrated(InetSocketAddress address) {
-        validated(address);
-        if (application != null && !isAlias(address) && !address.equals(peer)) {
-            peer = address;
+    private void migrated(InetSocketAddress alias) {
+        if (application != null && paths.moveTo(alias)) {
             listener().stats().quicMigrations++;
-            application.migrated(address);
+            application.migrated(peer());
             if (++migrations == MAX_MIGRATIONS) {
                 drain();
             }
@@ -286,7 +238,7 @@ public final class QuicConnection {
             return;
         }
         Throwable cause = handshake.causeOf(failure == null ? new ClosedChannelException() : failure);
-        listener().handshakeFailed(worker, peer.getAddress(), handshake.serverName(), cause);
+        listener().handshakeFailed(worker, peer().getAddress(), handshake.serverName(), cause);
         worker.wheel().remove(handshaking);
         worker.closed(handshaking);
     }
@@ -317,7 +269,7 @@ public final class QuicConnection {
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             switch (event) {
-                case QuicPathEvent.Validated path -> validated(path.remote());
+                case QuicPathEvent.New _ -> paths.opened();
                 case QuicPathEvent.PeerMigrated path -> migrated(path.remote());
                 default -> context.fireUserEventTriggered(event);
             }

@@ -345,19 +345,16 @@ final class QuicEndpoint implements ListenSocket {
     // -----------------------------------------------------------------------------------------------------------------
     // Outgoing packets.
 
-    /** Returns the address for a recipient that the codec names, or null if it is the alias of a closed connection. */
+    /** Returns the recipient of a packet that the codec is writing to {@code alias}, or null if it has none. */
     @Nullable
-    InetSocketAddress resolve(InetSocketAddress recipient) {
-        if (!QuicConnection.isAlias(recipient)) {
-            return recipient;
-        }
-        QuicConnection connection = connections.get(QuicConnection.connectionOf(recipient));
-        return connection == null ? null : connection.peer();
+    InetSocketAddress resolve(InetSocketAddress alias) {
+        QuicConnection connection = connections.get(ConnectionPaths.connectionOf(alias));
+        return connection == null ? null : connection.recipient();
     }
 
     /** Copies a packet, and sends it within this iteration of the loop. */
     void send(ByteBuf packet, InetSocketAddress to, InetAddress local) {
-        if (!isClosed && !(to instanceof UnvalidatedAddress limited && !limited.trySend(packet.readableBytes()))) {
+        if (!isClosed) {
             sender.add(packet, to, address.getAddress().isAnyLocalAddress() ? local : null);
             flushSoon();
         }

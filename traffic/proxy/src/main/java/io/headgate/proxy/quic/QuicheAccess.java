@@ -7,6 +7,8 @@ import io.netty.handler.codec.quic.QuicChannel;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 
 /**
  * The members of Netty's QUIC codec that Headgate needs although they are not public. A version of Netty that lacks one
@@ -20,6 +22,8 @@ final class QuicheAccess {
     private static final MethodHandle RELEASE;
     private static final MethodHandle CAPACITY;
     private static final MethodHandle FORGET;
+    private static final MethodHandle NEXT_SEND_INFO;
+    private static final MethodHandle RECIPIENT;
     private static final MethodHandle SET_RESET_TOKEN;
 
     static {
@@ -29,6 +33,17 @@ final class QuicheAccess {
             RELEASE = ofChannel(lookup, "recvComplete", methodType(void.class));
             CAPACITY = ofChannel(lookup, "streamCapacity", methodType(long.class, long.class));
             FORGET = ofChannel(lookup, "streamClosed", methodType(void.class, long.class));
+            Class<?> channel = find(lookup, "QuicheQuicChannel");
+            Class<?> connection = find(lookup, "QuicheQuicConnection");
+            NEXT_SEND_INFO = MethodHandles.filterReturnValue(
+                            MethodHandles.privateLookupIn(channel, lookup)
+                                    .findGetter(channel, "connection", connection),
+                            lookup.findVirtual(connection, "nextSendInfo", methodType(ByteBuffer.class)))
+                    .asType(methodType(ByteBuffer.class, QuicChannel.class));
+            RECIPIENT = lookup.findStatic(
+                    find(lookup, "QuicheSendInfo"),
+                    "getToAddress",
+                    methodType(InetSocketAddress.class, ByteBuffer.class));
             Class<?> codec = find(lookup, "QuicheQuicCodec");
             Class<?> config = find(lookup, "QuicheConfig");
             MethodHandle address = MethodHandles.filterReturnValue(
@@ -94,6 +109,20 @@ final class QuicheAccess {
     static void forget(QuicChannel channel, long streamId) {
         try {
             FORGET.invokeExact(channel, streamId);
+        } catch (Throwable e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /**
+     * Returns the address to which quiche has sent a connection's last packet. Netty instead tends to take the sender of
+     * the last packet that it has read, even a forged one.
+     */
+    static InetSocketAddress recipient(QuicChannel channel) {
+        try {
+            // Each call switches between two buffers, so the second returns to the one that was written last.
+            var _ = (ByteBuffer) NEXT_SEND_INFO.invokeExact(channel);
+            return (InetSocketAddress) RECIPIENT.invokeExact((ByteBuffer) NEXT_SEND_INFO.invokeExact(channel));
         } catch (Throwable e) {
             throw new IllegalStateException(e);
         }
