@@ -139,12 +139,11 @@ final class HttpVersionsTest {
     @ParameterizedTest
     @EnumSource(names = {"HTTP1", "HTTP2"})
     void bodiesOfAnySizePassBothWaysWithAndWithoutALength(Pool.Protocol back) throws IOException {
-        StreamClient client = connect(back);
         for (int size : new int[] {0, 1, 4096, 4097, 70_000, 2 << 20}) {
             byte[] body = Http2Endpoint.octets(size);
             for (String length : List.of("content-length: " + size, "x-length: unknown")) {
-                System.out.println("DBG "+size+" "+length);
-                ClientStream stream = client.begin("POST", "/echo", length);
+                // HTTP/1.1 closes a connection whose response has begun before the end of its request.
+                ClientStream stream = connect(back).begin("POST", "/echo", length);
                 stream.data(/* end= */ true, body);
                 assertThat(Arrays.mismatch(stream.body(), body))
                         .as("%d bytes, %s", size, length)
@@ -156,9 +155,8 @@ final class HttpVersionsTest {
     @ParameterizedTest
     @EnumSource(names = {"HTTP1", "HTTP2"})
     void trailersPassBothWaysWithAndWithoutABody(Pool.Protocol back) throws IOException {
-        StreamClient client = connect(back);
         for (String body : List.of("abcde", "")) {
-            ClientStream stream = client.begin("POST", "/echo", "te: trailers");
+            ClientStream stream = connect(back).begin("POST", "/echo", "te: trailers");
             stream.send(body).headers(/* end= */ true, "x-sum: 42");
 
             assertThat(stream.text()).isEqualTo(body);

@@ -1,4 +1,5 @@
 package io.headgate.proxy.http3;
+import io.netty.handler.codec.http3.Http3Exception;
 
 import io.headgate.proxy.http2.Http2ConcurrencyLimiter;
 import io.headgate.proxy.http2.Http2FloodLimiter;
@@ -165,7 +166,7 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
                 .addLast(
                         new Http3ServerConnectionHandler(
                                 requests,
-                                /* inboundControlStreamHandler= */ null,
+                                /* inboundControlStreamHandler= */ new ControlErrors(),
                                 /* unknownInboundStreamHandlerFactory= */ null,
                                 new DefaultHttp3SettingsFrame(settings),
                                 /* disableQpackDynamicTable= */ true),
@@ -337,6 +338,7 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
                         own.fireChannelRead(data);
                     }
                 });
+                stream.pipeline().addLast(new ControlErrors());
             }
             context.fireChannelRead(message);
         }
@@ -344,6 +346,16 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             countFailure();
+        }
+    }
+
+    /** Counts the errors of a unidirectional stream. Netty closes the connection for them, and would log each one. */
+    private final class ControlErrors extends ChannelInboundHandlerAdapter {
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            if (cause instanceof Http3Exception) {
+                countFailure();
+            }
         }
     }
 
@@ -390,6 +402,7 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
             ending = Ending.LAST_NAMED;
             lastOpenNanos = nowNanos;
             sendControl(new DefaultHttp3GoAwayFrame(nextStreamId), /* isOptional= */ false);
+            List.copyOf(streams).forEach(Http3Stream::stopLingering);
             pollSoon();
         } else if (!streams.isEmpty()) {
             lastOpenNanos = nowNanos;

@@ -483,8 +483,22 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Downstre
     }
 
     void cancelIfStopped() {
-        if (!isClosed && parent.transport.isOver(id())) {
+        if (isClosed) {
+            return;
+        }
+        if (parent.transport.isOver(id())) {
             cancel();
+        } else if (isPaused && !channel.isInputShutdown() && parent.transport.isInputFinished(id())) {
+            // Netty reports a reset only to a stream that reads.
+            parent.transport.sendSoon();
+            channel.read();
+        }
+    }
+
+    /** Stops discarding the rest of a request whose response has been sent. */
+    void stopLingering() {
+        if (response == Response.SENT) {
+            close();
         }
     }
 

@@ -34,9 +34,14 @@ final class QuicCodec extends AbstractChannel {
     /** Fits the smallest MTU of IPv6, so that no path needs discovery. */
     private static final int MAX_PACKET_BYTES = 1232;
 
-    // The initial flow control windows. quiche enlarges them for a client whose data is consumed quickly.
-    private static final int STREAM_WINDOW_BYTES = 256 << 10;
-    private static final int CONNECTION_WINDOW_BYTES = 1 << 20;
+    /** The initial window, as in HTTP/2. quiche enlarges it for a client whose data is consumed quickly. */
+    private static final int STREAM_WINDOW_BYTES = 64 << 10;
+
+    /**
+     * quiche renews this window only when half of it has been read, and request heads need it too. So paused uploads
+     * block their whole connection once they hold half of it. That takes 128 streams with their initial windows.
+     */
+    private static final int CONNECTION_WINDOW_BYTES = 256 * STREAM_WINDOW_BYTES;
 
     /** HTTP/3 needs three, and clients open reserved ones on purpose. */
     private static final int UNIDIRECTIONAL_STREAMS = 8;

@@ -24,8 +24,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A client's QUIC connection: its handshake, its address, and the moment at which it sends. Confined to one loop. */
 public final class QuicConnection {
-    /** A connection drains after this many, so that the client opens another while its requests can still move. */
-    private static final int MAX_MIGRATIONS = QuicCodec.MAX_PATHS / 2;
+    /**
+     * A connection drains when its client has used this many further addresses, validated or not, so that the client
+     * opens another while its requests can still move.
+     */
+    static final int MAX_NEW_PATHS = QuicCodec.MAX_PATHS / 2;
 
     private final QuicEndpoint endpoint;
     private final ProxyWorker worker;
@@ -46,7 +49,7 @@ public final class QuicConnection {
     private @Nullable Throwable failure;
 
     private int minRoundTripMicros = SocketRoundTrip.UNKNOWN;
-    private int migrations;
+    private int newPaths;
     private long receivedNanos;
     private boolean isHeld;
     private boolean isClosed;
@@ -152,6 +155,11 @@ public final class QuicConnection {
         return QuicheAccess.isOver(channel(), streamId);
     }
 
+    /** Returns whether reading a stream would yield no data, but only its end or its reset. */
+    public boolean isInputFinished(long streamId) {
+        return QuicheAccess.isInputFinished(channel(), streamId);
+    }
+
     /** Frees a stream that has been closed, and whose input has ended or been stopped. */
     public void forget(long streamId) {
         QuicheAccess.forget(channel(), streamId);
@@ -219,9 +227,13 @@ public final class QuicConnection {
         if (application != null && paths.moveTo(alias)) {
             listener().stats().quicMigrations++;
             application.migrated(peer());
-            if (++migrations == MAX_MIGRATIONS) {
-                drain();
-            }
+        }
+    }
+
+    private void pathAdded() {
+        paths.opened();
+        if (++newPaths >= MAX_NEW_PATHS) {
+            drain();
         }
     }
 
@@ -269,7 +281,7 @@ public final class QuicConnection {
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             switch (event) {
-                case QuicPathEvent.New _ -> paths.opened();
+                case QuicPathEvent.New _ -> pathAdded();
                 case QuicPathEvent.PeerMigrated path -> migrated(path.remote());
                 default -> context.fireUserEventTriggered(event);
             }

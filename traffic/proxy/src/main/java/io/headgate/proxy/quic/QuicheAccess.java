@@ -1,4 +1,5 @@
 package io.headgate.proxy.quic;
+import java.nio.channels.ClosedChannelException;
 
 import static java.lang.invoke.MethodType.methodType;
 
@@ -24,6 +25,7 @@ final class QuicheAccess {
     private static final MethodHandle FORGET;
     private static final MethodHandle NEXT_SEND_INFO;
     private static final MethodHandle RECIPIENT;
+    private static final MethodHandle IS_INPUT_FINISHED;
     private static final MethodHandle SET_RESET_TOKEN;
 
     static {
@@ -44,6 +46,7 @@ final class QuicheAccess {
                     find(lookup, "QuicheSendInfo"),
                     "getToAddress",
                     methodType(InetSocketAddress.class, ByteBuffer.class));
+            IS_INPUT_FINISHED = isInputFinished(lookup);
             Class<?> codec = find(lookup, "QuicheQuicCodec");
             Class<?> config = find(lookup, "QuicheConfig");
             MethodHandle address = MethodHandles.filterReturnValue(
@@ -70,6 +73,19 @@ final class QuicheAccess {
             throws ReflectiveOperationException {
         return lookup.findVirtual(find(lookup, "QuicheQuicChannel"), name, type)
                 .asType(type.insertParameterTypes(0, QuicChannel.class));
+    }
+
+    private static MethodHandle isInputFinished(MethodHandles.Lookup lookup) throws ReflectiveOperationException {
+        Class<?> channel = find(lookup, "QuicheQuicChannel");
+        Class<?> connection = find(lookup, "QuicheQuicConnection");
+        MethodHandles.Lookup inside = MethodHandles.privateLookupIn(channel, lookup);
+        MethodHandle address = MethodHandles.filterReturnValue(
+                inside.findGetter(channel, "connection", connection),
+                inside.findStatic(channel, "connectionAddressChecked", methodType(long.class, connection)));
+        MethodHandle finished = lookup.findStatic(
+                find(lookup, "Quiche"), "quiche_conn_stream_finished", methodType(boolean.class, long.class, long.class));
+        return MethodHandles.filterArguments(finished, 0, address)
+                .asType(methodType(boolean.class, QuicChannel.class, long.class));
     }
 
     /** Initializes this class. */
@@ -100,6 +116,17 @@ final class QuicheAccess {
     static boolean isOver(QuicChannel channel, long streamId) {
         try {
             return (long) CAPACITY.invokeExact(channel, streamId) < DONE;
+        } catch (Throwable e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Returns whether a stream has no more data to read, because the client has ended or reset it. */
+    static boolean isInputFinished(QuicChannel channel, long streamId) {
+        try {
+            return (boolean) IS_INPUT_FINISHED.invokeExact(channel, streamId);
+        } catch (ClosedChannelException _) {
+            return true;
         } catch (Throwable e) {
             throw new IllegalStateException(e);
         }

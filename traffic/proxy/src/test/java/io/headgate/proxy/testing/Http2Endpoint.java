@@ -244,6 +244,8 @@ public final class Http2Endpoint implements AutoCloseable {
                 case "/hold" -> held.add(context.channel());
                 case "/unread" -> {
                     context.channel().config().setAutoRead(false);
+                    // Netty releases the unread frames only when the stream's own channel is closed.
+                    context.channel().parent().closeFuture().addListener(_ -> context.close());
                     head(context, "200", false);
                     held.add(context.channel());
                 }

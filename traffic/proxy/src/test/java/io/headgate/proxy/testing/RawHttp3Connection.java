@@ -379,10 +379,21 @@ public final class RawHttp3Connection implements StreamClient {
     }
 
     private final class ConnectionEvents extends ChannelInboundHandlerAdapter {
+        private boolean wasActive;
+
+        @Override
+        public void channelActive(ChannelHandlerContext context) {
+            wasActive = true;
+        }
+
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             if (event instanceof QuicConnectionCloseEvent close) {
                 closeEvent = close;
+                if (!wasActive) {
+                    // Netty would fail the handshake only after QUIC's draining period of three seconds.
+                    context.executor().execute(socket::close);
+                }
             } else if (event instanceof SslEarlyDataReadyEvent) {
                 couldSendEarlyData = true;
             }
