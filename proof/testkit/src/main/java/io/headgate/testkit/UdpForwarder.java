@@ -48,6 +48,9 @@ public final class UdpForwarder implements AutoCloseable {
     private int lostPackets;
     private int retryPackets;
     private Runnable beforeFirstRetry = () -> {};
+    private int replies;
+    private int largestReply;
+    private boolean dropsReplies;
     private volatile boolean isClosed;
 
     /** Starts a gateway that loses nothing. */
@@ -128,6 +131,20 @@ public final class UdpForwarder implements AutoCloseable {
         lostPositions = Set.copyOf(positions);
     }
 
+    /** Starts or stops dropping the server's packets. */
+    public synchronized void dropReplies(boolean drops) {
+        dropsReplies = drops;
+    }
+
+    /** Returns the number of the server's packets, including those that {@link #dropReplies} has dropped. */
+    public synchronized int replies() {
+        return replies;
+    }
+
+    public synchronized int largestReply() {
+        return largestReply;
+    }
+
     /** Drops all packets after this many further bytes, until it is called again. */
     public synchronized void cutAfter(long bytes) {
         bytesUntilCut = bytes;
@@ -168,7 +185,11 @@ public final class UdpForwarder implements AutoCloseable {
                 if ((packet.get(0) & RETRY) == RETRY && retryPackets++ == 0) {
                     beforeFirstRetry.run();
                 }
-                inner.send(packet, client);
+                replies++;
+                largestReply = Math.max(largestReply, packet.remaining());
+                if (!dropsReplies) {
+                    inner.send(packet, client);
+                }
             } else {
                 if (bytesUntilRebind <= 0) {
                     rebindAll(nextOuterAddress);

@@ -13,11 +13,15 @@ import io.headgate.proxy.files.StaticFileFilter;
 import io.headgate.proxy.files.StaticSite;
 import io.headgate.proxy.filter.BodyTransformer;
 import io.headgate.proxy.filter.ExchangeListener;
+import io.headgate.proxy.filter.FilterContext;
 import io.headgate.proxy.filter.FilterResult;
+import io.headgate.proxy.filter.HttpFilter;
+import io.headgate.proxy.filter.RequestQueue;
 import io.headgate.proxy.filter.ResponseContext;
+import io.headgate.proxy.filter.Resumer;
 import io.headgate.proxy.message.CidrSet;
 import io.headgate.proxy.message.HeaderEdits;
-import io.headgate.proxy.upstream.Pool;
+import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.route.Route;
 import io.headgate.proxy.route.RouteAction;
 import io.headgate.proxy.testing.ClientStream;
@@ -33,6 +37,7 @@ import io.headgate.proxy.trace.RequestTrace;
 import io.headgate.proxy.trace.Span;
 import io.headgate.proxy.trace.TracePlan;
 import io.headgate.proxy.trace.TraceSink;
+import io.headgate.proxy.upstream.Pool;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -53,6 +58,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
@@ -162,6 +168,20 @@ final class HttpVersionsTest {
             assertThat(stream.text()).isEqualTo(body);
             assertThat(stream.sections()).hasSize(2).last().isEqualTo(List.of("x-sum: 42"));
         }
+    }
+
+    @Test
+    void aGrpcCallStreamsInTurnsAndEndsWithItsStatus() throws IOException {
+        ClientStream call =
+                connect(Pool.Protocol.HTTP2).begin("POST", "/echo", "content-type: application/grpc", "te: trailers");
+
+        for (int turn = 1; turn <= 3; turn++) {
+            call.send("\0\0\0\0\1" + turn).awaitBytes(6 * turn);
+        }
+        call.headers(/* end= */ true, "grpc-status: 0");
+
+        assertThat(call.body()).hasSize(18);
+        assertThat(call.sections().getLast()).containsExactly("grpc-status: 0");
     }
 
     @Test
@@ -403,8 +423,9 @@ final class HttpVersionsTest {
         ScriptedEndpoint.Script script = ScriptedEndpoint.answers(_ -> attempts.incrementAndGet() == 1
                 ? "HTTP/1.1 503 Unavailable\r\ncontent-length: 0\r\n\r\n"
                 : ScriptedEndpoint.ok("second"));
-        StreamClient client = connect(https(endpoint(script).address(), endpoint(script).address())
-                .retries(new Route.RetryPolicy(1, Route.RetryPolicy.idempotent(), true, true, Set.of(503))));
+        StreamClient client =
+                connect(https(endpoint(script).address(), endpoint(script).address())
+                        .retries(new Route.RetryPolicy(1, Route.RetryPolicy.idempotent(), true, true, Set.of(503))));
 
         assertThat(client.get("/").text()).isEqualTo("second");
     }
@@ -473,6 +494,88 @@ final class HttpVersionsTest {
         assertThat(client.request("HEAD", "/file").body()).isEmpty();
     }
 
+    private static HttpFilter applying(Consumer<FilterContext> setting) {
+        return request -> {
+            setting.accept(request);
+            return FilterResult.CONTINUE;
+        };
+    }
+
+    @Test
+    void aMirroredUploadReachesBothTargets() throws Exception {
+        ScriptedEndpoint endpoint = echoingHeads();
+        String body = "x".repeat(200_000);
+
+        connect(https(endpoint.address()).filters(applying(request -> request.mirror(SnapshotBuilder.POOL))))
+                .begin("POST", "/")
+                .finish(body)
+                .awaitComplete();
+
+        assertThat(endpoint.awaitRequest().body()).isEqualTo(body);
+        assertThat(endpoint.awaitRequest().body()).isEqualTo(body);
+    }
+
+    @Test
+    void aBufferedUploadGetsALength() throws IOException {
+        ClientStream stream = connect(https(echoingHeads().address())
+                        .filters(applying(request -> request.buffer(/* request= */ true, /* response= */ true))))
+                .begin("POST", "/")
+                .finish("x".repeat(300_000));
+
+        assertThat(stream.text().lines()).contains("content-length: 300000");
+    }
+
+    @Test
+    void anUploadOfUnknownLengthAboveTheLimitGetsA413() throws IOException {
+        StreamClient client =
+                connect(https(echoingHeads().address()).filters(applying(request -> request.limitBody(3))));
+
+        assertThat(client.begin("POST", "/").finish("abc").awaitComplete().status())
+                .isEqualTo(200);
+        assertThat(client.begin("POST", "/").send("abcd").status()).isEqualTo(413);
+    }
+
+    @Test
+    void aSuspendedUploadContinuesWhole() throws Exception {
+        var resumer = new CompletableFuture<Resumer>();
+        StreamClient client = connect(https(HTTP1_ENDPOINT.address()).filters(request -> {
+            resumer.complete(request.resumer());
+            return new FilterResult.Suspend(
+                    new RequestQueue("test", 1, 1 << 20),
+                    request.nowNanos() + LONG.toNanos(),
+                    LocalResponse.error(503, "test"),
+                    /* listener= */ null);
+        }));
+        byte[] body = Http2Endpoint.octets(500_000);
+        ClientStream stream = client.begin("POST", "/echo");
+        ClientStream.awaitWritten(stream.data(/* end= */ false, Arrays.copyOf(body, 70_000)));
+        stream.data(/* end= */ true, Arrays.copyOfRange(body, 70_000, body.length));
+
+        resumer.get(20, TimeUnit.SECONDS).resume(_ -> FilterResult.CONTINUE);
+
+        assertThat(Arrays.mismatch(stream.body(), body)).isEqualTo(-1);
+    }
+
+    @Test
+    void aDroppedRequestGetsNoResponse() throws IOException {
+        ClientStream stream = connect(https().filters(_ -> new FilterResult.Drop(/* listener= */ null)))
+                .get("/");
+
+        assertThat(stream.awaitError()).isEqualTo(internalError());
+        assertThat(stream.sections()).isEmpty();
+    }
+
+    @Test
+    void filtersSeeTheRoundTrip() throws IOException {
+        var micros = new AtomicInteger();
+
+        connect(https(echoingHeads().address()).filters(applying(request -> micros.set(request.roundTripMicros()))))
+                .get("/")
+                .awaitComplete();
+
+        assertThat(micros).hasPositiveValue();
+    }
+
     @Test
     void aFilterCompressesTheBody() throws IOException {
         var compression = new ExchangeListener() {
@@ -481,7 +584,8 @@ final class HttpVersionsTest {
                 response.transformBody(new Deflating());
             }
         };
-        ClientStream stream = connect(https(HTTP1_ENDPOINT.address()).filters(_ -> new FilterResult.Continue(compression)))
+        ClientStream stream = connect(
+                        https(HTTP1_ENDPOINT.address()).filters(_ -> new FilterResult.Continue(compression)))
                 .get("/bytes/500000");
 
         try (var body = new InflaterInputStream(new ByteArrayInputStream(stream.body()))) {

@@ -55,7 +55,7 @@ final class FrameScanner {
 
     private boolean completesInteger(int next) {
         if (left == 0) {
-            left = 1 << (next >> 6);
+            left = 1L << (next >> 6);
             integer = next & 0x3f;
         } else {
             integer = integer << 8 | next;

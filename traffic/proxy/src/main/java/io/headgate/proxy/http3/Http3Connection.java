@@ -1,5 +1,4 @@
 package io.headgate.proxy.http3;
-import io.netty.handler.codec.http3.Http3Exception;
 
 import io.headgate.proxy.http2.Http2ConcurrencyLimiter;
 import io.headgate.proxy.http2.Http2FloodLimiter;
@@ -24,6 +23,7 @@ import io.netty.handler.codec.http3.DefaultHttp3SettingsFrame;
 import io.netty.handler.codec.http3.DefaultHttp3UnknownFrame;
 import io.netty.handler.codec.http3.Http3;
 import io.netty.handler.codec.http3.Http3ErrorCode;
+import io.netty.handler.codec.http3.Http3Exception;
 import io.netty.handler.codec.http3.Http3Frame;
 import io.netty.handler.codec.http3.Http3ServerConnectionHandler;
 import io.netty.handler.codec.http3.Http3Settings;

@@ -54,6 +54,9 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Downstre
     /** An ordinary client may send a few reserved frames with a request, and end it with an empty one. */
     private static final int FREE_OVERHEAD_FRAMES = 4;
 
+    /** Writing copies a local body to native memory, so a client that does not read gets it in parts of this size. */
+    private static final int LOCAL_PART_BYTES = 32 << 10;
+
     /** The methods that are forwarded before it is known whether they have a body. */
     private static final List<AsciiString> STREAMING_METHODS = List.of(
             AsciiString.cached("POST"),
@@ -88,6 +91,9 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Downstre
 
     /** Null until the head has been read. */
     private @Nullable DownstreamConnection client;
+
+    /** The unwritten rest of a large local response. It wraps an array, and needs no release. */
+    private @Nullable ByteBuf localBody;
 
     private Response response = Response.NONE;
     private long startNanos;
@@ -408,10 +414,27 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Downstre
         QpackFields.WRITER.local(section, response, exchange.responseEdits());
         advance(Response.WRITTEN);
         byte[] body = response.body();
-        output.headers(section, Unpooled.wrappedBuffer(body), 0, isHeadRequest ? 0 : body.length, /* end= */ true);
+        int length = isHeadRequest ? 0 : body.length;
+        if (length <= LOCAL_PART_BYTES) {
+            output.headers(section, Unpooled.wrappedBuffer(body), 0, length, /* end= */ true);
+        } else {
+            output.headers(section, Unpooled.EMPTY_BUFFER, 0, 0, /* end= */ false);
+            localBody = Unpooled.wrappedBuffer(body);
+            writeLocalBody(localBody);
+        }
         // An error closes a connection only because HTTP/1 cannot find the next request.
         if (response.close() && response.status() < 400) {
             parent.drain();
+        }
+    }
+
+    private void writeLocalBody(ByteBuf rest) {
+        while (rest.isReadable() && writable()) {
+            output.data(rest.readRetainedSlice(Math.min(rest.readableBytes(), LOCAL_PART_BYTES)));
+        }
+        if (!rest.isReadable()) {
+            localBody = null;
+            output.end();
         }
     }
 
@@ -451,7 +474,12 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Downstre
     }
 
     void resumeResponse() {
-        if (!isClosed && exchange.active()) {
+        if (isClosed) {
+            return;
+        }
+        if (localBody != null) {
+            writeLocalBody(localBody);
+        } else if (exchange.active()) {
             exchange.downstreamWritable();
         }
     }
@@ -460,7 +488,8 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Downstre
     @Override
     public void sentEnd() {
         response = Response.SENT;
-        // A response pays for the client's control frames. A request's body must not, or one byte would pay for a reset.
+        // A response pays for the client's control frames. A request's body must not, or one byte would pay for a
+        // reset.
         parent.credit(Http2FloodLimiter.DATA);
         if (hasRequestEnded || isGrpc || parent.isDraining()) {
             close();

@@ -79,7 +79,7 @@ final class QpackFields implements Http2HeadWriter.FieldEncoder {
         if (value >= mask) {
             int rest = value - mask;
             for (; rest >= 0x80; rest >>>= 7) {
-                out.put((char) (rest & 0x7f | 0x80));
+                out.put((char) ((rest & 0x7f) | 0x80));
             }
             out.put((char) rest);
         }

@@ -1,5 +1,4 @@
 package io.headgate.proxy.quic;
-import java.nio.channels.ClosedChannelException;
 
 import static java.lang.invoke.MethodType.methodType;
 
@@ -10,6 +9,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 
 /**
  * The members of Netty's QUIC codec that Headgate needs although they are not public. A version of Netty that lacks one
@@ -83,7 +83,9 @@ final class QuicheAccess {
                 inside.findGetter(channel, "connection", connection),
                 inside.findStatic(channel, "connectionAddressChecked", methodType(long.class, connection)));
         MethodHandle finished = lookup.findStatic(
-                find(lookup, "Quiche"), "quiche_conn_stream_finished", methodType(boolean.class, long.class, long.class));
+                find(lookup, "Quiche"),
+                "quiche_conn_stream_finished",
+                methodType(boolean.class, long.class, long.class));
         return MethodHandles.filterArguments(finished, 0, address)
                 .asType(methodType(boolean.class, QuicChannel.class, long.class));
     }

@@ -1,5 +1,6 @@
 package io.headgate.proxy.http3;
 
+import static io.headgate.proxy.testing.ClientStream.awaitWritten;
 import static io.headgate.proxy.testing.Http3Fixture.awaitStreams;
 import static io.headgate.proxy.testing.Http3Fixture.https;
 import static io.headgate.proxy.testing.Http3Fixture.quicAddress;
@@ -22,8 +23,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.headgate.http.HeadLimits;
+import io.headgate.proxy.filter.ExchangeListener;
 import io.headgate.proxy.filter.FilterResult;
-import io.headgate.proxy.upstream.Pool;
+import io.headgate.proxy.filter.RequestQueue;
+import io.headgate.proxy.message.LocalResponse;
+import io.headgate.proxy.route.RouteAction;
 import io.headgate.proxy.testing.ClientStream;
 import io.headgate.proxy.testing.Http2Endpoint;
 import io.headgate.proxy.testing.RawHttp3Connection;
@@ -31,11 +35,16 @@ import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
 import io.headgate.proxy.testing.StreamClient;
+import io.headgate.proxy.upstream.Pool;
+import io.headgate.testkit.UdpForwarder;
 import io.netty.buffer.AbstractByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufAllocatorMetricProvider;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
 import io.netty.handler.codec.http3.Http3ErrorCode;
+import io.netty.handler.codec.http3.Http3Settings;
 import io.netty.util.ResourceLeakDetector;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -48,6 +57,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -58,6 +68,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the HTTP/3 counterpart of each limit and timeout that an HTTP/2 connection has. */
 @Tag("slow")
@@ -99,7 +110,8 @@ final class Http3LimitsTest {
     }
 
     private static void respond(Channel held) {
-        held.writeAndFlush(new DefaultHttp2HeadersFrame(new DefaultHttp2Headers().status("204"), /* endStream= */ true));
+        held.writeAndFlush(
+                new DefaultHttp2HeadersFrame(new DefaultHttp2Headers().status("204"), /* endStream= */ true));
     }
 
     private static void assertServes(StreamClient client) {
@@ -136,6 +148,31 @@ final class Http3LimitsTest {
         for (int i = 0; i < 10; i++) {
             assertServes(client);
         }
+    }
+
+    @Test
+    void aReloadChangesTheStreamLimitOfNewConnectionsOnly() throws IOException {
+        configuration.http3(3);
+        RawHttp3Connection earlier = connect();
+
+        configuration.http3(1);
+
+        // quiche's client would keep the limit of a session that it resumes.
+        RawHttp3Connection later = connect(new RawHttp3Connection.Options()
+                .tls(RawHttp3Connection.tlsBuilder().build()));
+        await("credit for a stream", () -> later.streamsLeft() > 0);
+        assertThat(later.streamsLeft()).isEqualTo(1);
+        List<ClientStream> streams =
+                Stream.generate(() -> earlier.begin("POST", "/echo")).limit(3).toList();
+        assertThat(streams).allMatch(stream -> stream.status() == 200);
+    }
+
+    @Test
+    void theSettingsOfferNoDynamicTableAndNoExtendedConnect() throws IOException {
+        Http3Settings settings = connect().settings();
+
+        assertThat(settings.qpackMaxTableCapacity()).isZero();
+        assertThat(settings.connectProtocolEnabled()).isNotEqualTo(true);
     }
 
     @Test
@@ -222,18 +259,20 @@ final class Http3LimitsTest {
     }
 
     private static Consumer<RawHttp3Connection> onControlStream(byte[] frame) {
-        return client -> client.writeControl(repeated(200, frame)).awaitUninterruptibly();
+        return client -> await("a write", client.writeControl(repeated(200, frame))::isDone);
     }
 
     static Stream<Arguments> floods() {
         return Stream.of(
                 flood("rapid reset", client -> client.get("/hold").cancel()),
-                flood("rapid reset with a body", client -> client.begin("POST", "/hold")
-                        .send("x")
-                        .cancel()),
+                flood(
+                        "rapid reset with a body",
+                        client -> client.begin("POST", "/hold").send("x").cancel()),
                 flood("rapid reset after the response head", client -> {
                     ClientStream stream = client.begin("POST", "/echo").send("x");
-                    await("a response head", () -> stream.isOver() || !stream.sections().isEmpty());
+                    await(
+                            "a response head",
+                            () -> stream.isOver() || !stream.sections().isEmpty());
                     stream.cancel();
                 }),
                 flood("streams that are reset without a head", client -> {
@@ -317,7 +356,7 @@ final class Http3LimitsTest {
         RawHttp3Connection client = connect();
         byte[] incomplete = frame(HEADERS, 65_000, new byte[64_000]);
         for (int i = 0; i < 30; i++) {
-            client.open().write(/* end= */ false, incomplete).syncUninterruptibly();
+            awaitWritten(client.open().write(/* end= */ false, incomplete));
         }
         assertServes(client);
 
@@ -326,6 +365,19 @@ final class Http3LimitsTest {
         }
 
         assertFailsWith(client, H3_EXCESSIVE_LOAD);
+    }
+
+    @Test
+    void aRequestsTrailersHaveTheLimitsOfItsHead() throws IOException {
+        configuration.headLimits(new HeadLimits(1024, 2048, 10));
+        RawHttp3Connection client = connect();
+        String[] many = new String[11];
+        Arrays.fill(many, "x: y");
+
+        for (String[] trailers : List.of(many, new String[] {"x: " + "y".repeat(2100)})) {
+            ClientStream stream = client.begin("POST", "/hold").send("a").headers(/* end= */ true, trailers);
+            assertThat(stream.awaitError()).isEqualTo(H3_MESSAGE_ERROR.code());
+        }
     }
 
     @Test
@@ -427,7 +479,7 @@ final class Http3LimitsTest {
                 frame(DATA, body),
                 frame(1L << 40),
                 frame(DATA))) {
-            stream.write(/* end= */ false, new byte[] {b}).syncUninterruptibly();
+            awaitWritten(stream.write(/* end= */ false, new byte[] {b}));
         }
         stream.write(/* end= */ true);
 
@@ -491,7 +543,7 @@ final class Http3LimitsTest {
         ClientStream stream = connect().begin("POST", "/early");
         assertThat(stream.awaitComplete().status()).isEqualTo(413);
 
-        stream.data(/* end= */ true, new byte[2 << 20]).syncUninterruptibly();
+        awaitWritten(stream.data(/* end= */ true, new byte[2 << 20]));
 
         awaitStreams(proxy, 0);
     }
@@ -523,6 +575,39 @@ final class Http3LimitsTest {
     }
 
     @Test
+    void unreadResponsesKeepTheirStreams() throws IOException {
+        configuration.http3(3);
+        RawHttp3Connection client = connect(new RawHttp3Connection.Options().streamWindow(1000));
+        List<ClientStream> unread = Stream.generate(
+                        () -> client.open().reading(false).headers(/* end= */ true, head("GET", "/bytes/5000")))
+                .limit(2)
+                .toList();
+
+        for (int i = 0; i < 5; i++) {
+            assertServes(client);
+        }
+
+        awaitStreams(proxy, 2);
+        unread.forEach(stream -> assertThat(stream.reading(true).body()).hasSize(5000));
+    }
+
+    @Test
+    void aLargeLocalResponseIsNotCopiedForEachClientThatDoesNotRead() throws IOException {
+        byte[] body = new byte[8 << 20];
+        configuration.action(new RouteAction.Respond(200, "a/b", body));
+        RawHttp3Connection client = connect(new RawHttp3Connection.Options().streamWindow(1000));
+        var memory = ((ByteBufAllocatorMetricProvider) ByteBufAllocator.DEFAULT).metric();
+        long before = memory.usedDirectMemory();
+
+        for (int i = 0; i < 20; i++) {
+            client.open().reading(false).headers(/* end= */ true, head("GET", "/"));
+        }
+
+        await("the responses", () -> proxy.listenerStats().requests == 20);
+        assertThat(memory.usedDirectMemory() - before).isLessThan(4L * body.length);
+    }
+
+    @Test
     void concurrentLargeResponsesArriveWhole() throws IOException {
         RawHttp3Connection client = connect();
         List<ClientStream> streams =
@@ -533,18 +618,26 @@ final class Http3LimitsTest {
     }
 
     @Test
-    void uploadsThatTheEndpointDoesNotReadLeaveRoomForOtherRequests() throws Exception {
+    void pausedUploadsLeaveRoomForOtherRequests() throws Exception {
+        int paused = 50;
+        var arrived = new AtomicInteger();
+        var queue = new RequestQueue("test", paused, 64 << 20);
+        configuration.filters(request -> arrived.incrementAndGet() > paused
+                ? FilterResult.CONTINUE
+                : new FilterResult.Suspend(
+                        queue,
+                        request.nowNanos() + LONG.toNanos(),
+                        LocalResponse.error(503, "test"),
+                        /* listener= */ null));
         RawHttp3Connection client = connect();
-        for (int i = 0; i < 8; i++) {
-            ClientStream stream = client.begin("POST", "/unread");
-            stream.head();
-            stream.data(/* end= */ true, new byte[4 << 20]);
+        byte[] upload = new byte[400_000];
+        for (int i = 0; i < paused; i++) {
+            client.begin("POST", "/hold").data(/* end= */ true, upload);
         }
+        await("the uploads", () -> arrived.get() == paused);
 
         for (int i = 0; i < 20; i++) {
-            assertThat(client.begin("POST", "/echo")
-                            .finish("x".repeat(100_000))
-                            .body())
+            assertThat(client.begin("POST", "/echo").finish("x".repeat(100_000)).body())
                     .hasSize(100_000);
         }
     }
@@ -609,6 +702,7 @@ final class Http3LimitsTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aDrainServesRequestsUntilTheFinalGoAway() throws Exception {
         RawHttp3Connection client = connect();
         ClientStream first = client.get("/hold");
@@ -632,19 +726,63 @@ final class Http3LimitsTest {
         assertThat(client.awaitClose()).isEqualTo(H3_NO_ERROR.code());
     }
 
+    @Test
+    @Tag("exhaustive")
+    void aDrainStopsAClientThatKeepsSendingAfterItsResponse() throws IOException {
+        RawHttp3Connection client = connect();
+        ClientStream stream = client.begin("POST", "/early").awaitComplete();
+
+        proxy.proxy().beginDrain();
+
+        await("the connection to close", () -> {
+            stream.send("x");
+            return !client.isOpen();
+        });
+        assertThat(client.awaitClose()).isEqualTo(H3_NO_ERROR.code());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("exhaustive")
+    void aDrainWaitsForALostResponseUnlessItsClientStaysSilent(boolean recovers) throws Exception {
+        try (var gateway = new UdpForwarder(quicAddress(proxy.serve(configuration)));
+                var client = RawHttp3Connection.to(gateway.address())) {
+            ClientStream stream = client.get("/hold");
+            Channel held = endpoint.held();
+            proxy.proxy().beginDrain();
+            await("the final GOAWAY", () -> client.goAways().size() == 2);
+            gateway.dropReplies(true);
+            int replies = gateway.replies();
+
+            respond(held);
+            awaitStreams(proxy, 0);
+            await("retransmissions", () -> gateway.replies() > replies + 4);
+            gateway.dropReplies(!recovers);
+
+            assertThat(proxy.proxy().awaitDrained(Duration.ofSeconds(20))).isTrue();
+            if (recovers) {
+                assertThat(stream.awaitComplete().status()).isEqualTo(204);
+            }
+        }
+    }
+
     // -----------------------------------------------------------------------------------------------------------------
     // Leaks.
 
     @Test
     void noWayOfEndingAStreamKeepsItsCreditItsObjectsOrABuffer() throws Exception {
+        // The endpoint's codec allocates static buffers on its first connection.
+        assertServes(connect());
         ResourceLeakDetector.Level usual = ResourceLeakDetector.getLevel();
         Set<Object> earlier = trackedBuffers();
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
         try {
             List<WeakReference<Object>> requests = new CopyOnWriteArrayList<>();
             configuration.http3(4).filters(request -> {
-                requests.add(new WeakReference<>(request));
-                return FilterResult.CONTINUE;
+                // The exchange holds its listeners, and the stream its exchange.
+                var marker = new ExchangeListener() {};
+                requests.add(new WeakReference<>(marker));
+                return new FilterResult.Continue(marker);
             });
             RawHttp3Connection client = connect();
             endStreamsInEveryWay(client);
@@ -686,7 +824,7 @@ final class Http3LimitsTest {
             for (String path : List.of("/echo", "/unread")) {
                 RawHttp3Connection.Stream stream = client.open().headers(/* end= */ false, head("POST", path));
                 stream.head();
-                stream.reading(false).data(/* end= */ false, new byte[200_000]).syncUninterruptibly();
+                awaitWritten(stream.reading(false).data(/* end= */ false, new byte[100_000]));
                 ending.accept(stream);
                 stream.reading(true);
                 awaitStreams(proxy, 0);
@@ -696,14 +834,14 @@ final class Http3LimitsTest {
 
     /** Netty reports only the leaks that the garbage collector has found. Its own set has all unreleased buffers. */
     private static Set<Object> trackedBuffers() {
-try {
-        Field detector = AbstractByteBuf.class.getDeclaredField("leakDetector");
-        Field tracked = ResourceLeakDetector.class.getDeclaredField("allLeaks");
-        detector.setAccessible(true);
-        tracked.setAccessible(true);
-        return new HashSet<>((Set<?>) tracked.get(detector.get(null)));
-} catch (ReflectiveOperationException e) {
-throw new LinkageError("Netty has changed how it tracks buffers", e);
-}
+        try {
+            Field detector = AbstractByteBuf.class.getDeclaredField("leakDetector");
+            Field tracked = ResourceLeakDetector.class.getDeclaredField("allLeaks");
+            detector.setAccessible(true);
+            tracked.setAccessible(true);
+            return new HashSet<>((Set<?>) tracked.get(detector.get(null)));
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("Netty has changed how it tracks buffers", e);
+        }
     }
 }

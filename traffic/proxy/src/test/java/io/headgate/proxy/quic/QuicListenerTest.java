@@ -17,6 +17,8 @@ import io.headgate.proxy.testing.SnapshotBuilder;
 import io.headgate.proxy.testing.StreamClient;
 import io.headgate.testkit.UdpForwarder;
 import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -108,7 +110,8 @@ final class QuicListenerTest {
 
             // The kernel picks a worker's socket by the client's port, so most of these reach another worker.
             for (int moves = 1; moves <= 7; moves++) {
-                InetSocketAddress moved = gateway.rebind(moves % 2 == 0 ? InetAddress.getLoopbackAddress() : OTHER_LOOPBACK);
+                InetSocketAddress moved =
+                        gateway.rebind(moves % 2 == 0 ? InetAddress.getLoopbackAddress() : OTHER_LOOPBACK);
                 upload.send("x");
                 long expected = moves;
                 await("migration " + moves, () -> proxy.listenerStats().quicMigrations == expected);
@@ -136,10 +139,102 @@ final class QuicListenerTest {
                 upload.send("x");
                 long expected = moves;
                 await("migration " + moves, () -> proxy.listenerStats().quicMigrations == expected);
+                if (moves < QuicConnection.MAX_NEW_PATHS) {
+                    client.get("/").awaitComplete();
+                    assertThat(client.goAways()).isEmpty();
+                } else {
+                    await("GOAWAY", () -> !client.goAways().isEmpty());
+                }
             }
 
             assertThat(upload.finish("").awaitComplete().status()).isEqualTo(200);
-            assertThat(client.goAways()).isNotEmpty();
+        }
+    }
+
+    @Test
+    void addressesThatAreNeverValidatedUseUpPathsToo() throws Exception {
+        proxy.serve(configuration);
+        try (var gateway = new UdpForwarder(quicAddress(proxy));
+                var client = RawHttp3Connection.to(gateway.address())) {
+            client.get("/", "x: " + "y".repeat(5000)).awaitComplete();
+            assertThat(gateway.largestReply()).isBetween(1200, 1232);
+            endpoint.awaitRequest();
+            gateway.dropReplies(true);
+
+            for (int i = 0; i < QuicConnection.MAX_NEW_PATHS; i++) {
+                gateway.rebind(OTHER_LOOPBACK);
+                client.get("/");
+                endpoint.awaitRequest();
+            }
+            gateway.dropReplies(false);
+            client.get("/");
+
+            await("GOAWAY", () -> !client.goAways().isEmpty());
+        }
+    }
+
+    @Test
+    void aRequestFromAnAddressThatReceivesNothingKeepsThePreviousAddress() throws Exception {
+        proxy.serve(configuration);
+        try (var gateway = new UdpForwarder(quicAddress(proxy));
+                var client = RawHttp3Connection.to(gateway.address())) {
+            client.get("/").awaitComplete();
+            endpoint.awaitRequest();
+            gateway.dropReplies(true);
+            gateway.rebind(OTHER_LOOPBACK);
+
+            client.get("/");
+
+            assertThat(endpoint.awaitRequest().field("x-forwarded-for")).contains("127.0.0.1");
+            assertThat(proxy.listenerStats().quicMigrations).isZero();
+        }
+    }
+
+    @Test
+    void clientsThatNeverProveTheirAddressesHoldAQuarterOfTheConnections() throws Exception {
+        proxy.serve(configuration.maxConnections(8));
+        try (var silent = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            for (int i = 0; i < 5; i++) {
+                byte[] initial = RawHttp3Connection.firstDatagram();
+                silent.send(new DatagramPacket(initial, initial.length, quicAddress(proxy)));
+            }
+            await("Retry packets", () -> proxy.listenerStats().quicRetries == 3);
+            assertThat(proxy.listenerStats().open()).isEqualTo(2);
+
+            assertServesANewConnection();
+        }
+    }
+
+    @Test
+    void aDrainingProxyRefusesNewClientsAtOnce() throws IOException {
+        InetSocketAddress address = quicAddress(proxy.serve(configuration));
+        try (RawHttp3Connection client = connect()) {
+            ClientStream upload = client.begin("POST", "/");
+            Http3Fixture.awaitStreams(proxy, 1);
+
+            proxy.proxy().beginDrain();
+
+            await("GOAWAY", () -> !client.goAways().isEmpty());
+            assertThatIOException()
+                    .isThrownBy(() -> RawHttp3Connection.to(address))
+                    .withMessageContaining("error=" + InitialPackets.CONNECTION_REFUSED);
+            assertThat(upload.finish("x").awaitComplete().status()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void aReloadThatChangesTheAddressDrainsTheOldOne() throws IOException {
+        proxy.serve(configuration);
+        try (RawHttp3Connection client = connect()) {
+            ClientStream upload = client.begin("POST", "/");
+            Http3Fixture.awaitStreams(proxy, 1);
+
+            proxy.serve(configuration.bind(new InetSocketAddress(OTHER_LOOPBACK, 0)));
+
+            await("GOAWAY", () -> !client.goAways().isEmpty());
+            assertThat(upload.finish("x").awaitComplete().status()).isEqualTo(200);
+            assertThat(quicAddress(proxy).getAddress()).isEqualTo(OTHER_LOOPBACK);
+            assertServesANewConnection();
         }
     }
 

@@ -51,6 +51,12 @@ public abstract class ClientStream {
         return this;
     }
 
+    /** Waits until flow control has accepted a write. */
+    public static void awaitWritten(ChannelFuture write) {
+        RunningProxy.await("a write", write::isDone);
+        write.syncUninterruptibly();
+    }
+
     /** Stops or resumes reading the response. */
     public final ClientStream reading(boolean isReading) {
         channel()
@@ -62,7 +68,8 @@ public abstract class ClientStream {
 
     final synchronized void received(Iterable<? extends Map.Entry<? extends CharSequence, ?>> section) {
         List<String> lines = new ArrayList<>();
-        section.forEach(field -> lines.add(field.getKey().toString().toLowerCase(Locale.ROOT) + ": " + field.getValue()));
+        section.forEach(
+                field -> lines.add(field.getKey().toString().toLowerCase(Locale.ROOT) + ": " + field.getValue()));
         sections.add(lines);
         notifyAll();
     }

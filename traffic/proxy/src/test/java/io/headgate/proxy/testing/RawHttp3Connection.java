@@ -41,10 +41,13 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.util.AsciiString;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -68,7 +71,7 @@ public final class RawHttp3Connection implements StreamClient {
         private Duration idleTimeout = Duration.ofSeconds(30);
         private int streamWindowBytes = 256 << 10;
 
-        /** @param name null to send no SNI */
+        /** Sets the SNI name; null sends none. */
         public Options serverName(@Nullable String name) {
             serverName = name;
             return this;
@@ -119,6 +122,32 @@ public final class RawHttp3Connection implements StreamClient {
                 .trustManager(InsecureTrustManagerFactory.INSTANCE)
                 .endpointIdentificationAlgorithm(null)
                 .applicationProtocols("h3");
+    }
+
+    /** Returns the first datagram of a new client, which then gives up. */
+    public static byte[] firstDatagram() throws IOException {
+        try (var server = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            server.setSoTimeout(TIMEOUT_MILLIS);
+            Channel socket = new Bootstrap()
+                    .group(LOOP)
+                    .channel(NioDatagramChannel.class)
+                    .handler(
+                            new QuicClientCodecBuilder().sslContext(DEFAULT_TLS).build())
+                    .bind(InetAddress.getLoopbackAddress(), 0)
+                    .syncUninterruptibly()
+                    .channel();
+            try {
+                QuicChannel.newBootstrap(socket)
+                        .handler(new ChannelInboundHandlerAdapter())
+                        .remoteAddress(server.getLocalSocketAddress())
+                        .connect();
+                var packet = new DatagramPacket(new byte[2048], 2048);
+                server.receive(packet);
+                return Arrays.copyOf(packet.getData(), packet.getLength());
+            } finally {
+                socket.close().syncUninterruptibly();
+            }
+        }
     }
 
     private RawHttp3Connection(InetSocketAddress server, Options options) throws IOException {

@@ -24,6 +24,7 @@ public final class RunningProxy implements AutoCloseable {
     private final List<ProxyEvent> events = new CopyOnWriteArrayList<>();
     private final List<HealthUpdate> verdicts = new CopyOnWriteArrayList<>();
     private final Proxy proxy;
+    private boolean isClosed;
 
     /** Starts that many workers, unless {@link TestWorkers} has another number. */
     public RunningProxy(int workers) {
@@ -113,6 +114,9 @@ public final class RunningProxy implements AutoCloseable {
 
     @Override
     public void close() {
-        proxy.close();
+        if (!isClosed) {
+            isClosed = true;
+            proxy.close();
+        }
     }
 }

@@ -170,7 +170,8 @@ final class TcpStreamClient implements StreamClient {
                 failed(CONNECTION_LOST);
             } else if (message instanceof HttpResponse head) {
                 isInterim = head.status().code() < 200;
-                List<Map.Entry<String, String>> fields = new ArrayList<>(head.headers().entries());
+                List<Map.Entry<String, String>> fields =
+                        new ArrayList<>(head.headers().entries());
                 fields.addFirst(Map.entry(":status", head.status().codeAsText().toString()));
                 received(fields);
             } else if (message instanceof HttpContent part) {

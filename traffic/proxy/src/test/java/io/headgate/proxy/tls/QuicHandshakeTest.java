@@ -39,6 +39,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
@@ -94,7 +95,8 @@ final class QuicHandshakeTest {
     }
 
     private static ClientStream get(RawHttp3Connection client, String host) {
-        return client.open().headers(/* end= */ true, ":method: GET", ":scheme: https", ":authority: " + host, ":path: /");
+        return client.open()
+                .headers(/* end= */ true, ":method: GET", ":scheme: https", ":authority: " + host, ":path: /");
     }
 
     private void assertFailedFor(TlsRejection reason) {
@@ -126,6 +128,27 @@ final class QuicHandshakeTest {
 
         assertThatIOException().isThrownBy(() -> connect(new Options().tls(tls)));
         assertFailedFor(APPLICATION_PROTOCOL);
+    }
+
+    @Test
+    void aNameThatIsPassedThroughIsRejected() throws IOException {
+        configuration.tls(
+                tls(KEY_A, KEY_B).withNames(ServerNameTable.EMPTY.next(Map.of(), Set.of(B), /* isolated= */ false)));
+
+        assertThatIOException().isThrownBy(() -> connect(B));
+        assertThat(get(connect(A), A).status()).isEqualTo(200);
+    }
+
+    @Test
+    void aReloadedCertificateServesNewConnectionsAndKeepsOldOnes() throws IOException {
+        RawHttp3Connection before = connect(A);
+        CertifiedKey renewed = selfSigned(A);
+
+        configuration.tls(tls(renewed));
+
+        assertThat(connect(A).serverCertificate()).isEqualTo(renewed.leaf());
+        assertThat(get(before, A).status()).isEqualTo(200);
+        assertThat(before.goAways()).isEmpty();
     }
 
     @Test
@@ -207,13 +230,11 @@ final class QuicHandshakeTest {
         }
         assertFailedFor(reason);
         await("the report", () -> !proxy.events().isEmpty());
-        assertThat(proxy.events())
-                .singleElement()
-                .isInstanceOfSatisfying(ProxyEvent.ClientRejected.class, event -> {
-                    assertThat(event.reason()).isEqualTo(reason);
-                    assertThat(event.serverName()).isEqualTo(A);
-                    assertThat(event.client().isLoopbackAddress()).isTrue();
-                });
+        assertThat(proxy.events()).singleElement().isInstanceOfSatisfying(ProxyEvent.ClientRejected.class, event -> {
+            assertThat(event.reason()).isEqualTo(reason);
+            assertThat(event.serverName()).isEqualTo(A);
+            assertThat(event.client().isLoopbackAddress()).isTrue();
+        });
     }
 
     @Test
@@ -238,7 +259,9 @@ final class QuicHandshakeTest {
     @Test
     void aHostsPolicyCannotBeBypassedWithAnotherServerName() throws Exception {
         CertifiedKey both = CertificateIssuer.selfSigned(A, List.of(A, B), Instant.now(), Duration.ofDays(1));
-        configuration.tls(tls(both)).host(B, clientAuth(/* isRequired= */ true, ca.own().leaf()));
+        configuration
+                .tls(tls(both))
+                .host(B, clientAuth(/* isRequired= */ true, ca.own().leaf()));
         RawHttp3Connection client = connect(A);
 
         assertThat(get(client, A).text()).isEqualTo("anonymous");
@@ -251,7 +274,8 @@ final class QuicHandshakeTest {
     void aRevokedCertificateIsRejectedOnOpenAndNewConnections(@TempDir Path directory) throws Exception {
         OpenSslCa root = OpenSslCa.selfSigned(directory, "root", OpenSslCa.CA);
         OpenSslCa alice = root.issue("alice", "extendedKeyUsage=clientAuth");
-        X509Certificate trusted = PemFile.read(root.certificate()).certificates().getFirst();
+        X509Certificate trusted =
+                PemFile.read(root.certificate()).certificates().getFirst();
         Options options = new Options().certificate(CertifiedKey.read(alice.certificate(), alice.key()));
         configuration.host("*", clientAuth(/* isRequired= */ true, trusted, crl(root)));
         RawHttp3Connection open = connect(options);
