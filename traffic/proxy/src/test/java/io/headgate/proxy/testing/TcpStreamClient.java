@@ -96,6 +96,7 @@ final class TcpStreamClient implements StreamClient {
                 Http2Stream::new,
                 Http2FrameCodecBuilder.forClient()
                         .initialSettings(Http2Settings.defaultSettings().maxHeaderListSize(1 << 20))
+                        .encoderIgnoreMaxHeaderListSize(true)
                         .gracefulShutdownTimeoutMillis(0)
                         .build(),
                 new Http2MultiplexHandler(new ChannelInboundHandlerAdapter()));
