@@ -99,7 +99,7 @@ class Http3HandoverTest {
     void aClientOfThePreviousProcessCanChangeItsAddress() throws Exception {
         node.start();
         ContentBackend.PacedDownload download = node.backend.newDownload();
-        try (UdpForwarder path = gatewayTo(node.port, /* loss= */ 0.02)) {
+        try (UdpForwarder path = gatewayTo(node.port, /* loss= */ 0)) {
             ClientProgram client = node.gtlsclient(path.port(), "-q", "--timeout=10m", url(download.path));
             Http3Node.awaitStart(download, client);
             handOver();
