@@ -1,4 +1,9 @@
 package io.headgate.server.node;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Arrays;
+import io.headgate.fleet.tickets.TicketKeyService;
+import io.headgate.fleet.secrets.SealingKeys;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -174,6 +179,7 @@ class CoordinationTableTest {
                 case SCALE -> scales(store);
                 case SERVE_CERTIFICATE -> new IsolatedCertificateManager(folder).serves(store);
                 case ORDER_CERTIFICATE -> new IsolatedCertificateManager(folder).orders(store);
+                case RESUME_SESSION -> rotatesTicketKeys(store);
                 case PUBLISH -> commitsAlone(_ -> EventCluster.append(new byte[1]));
                 // A sender starts attempts only while this command renews its lease.
                 case DELIVER ->
@@ -318,6 +324,21 @@ class CoordinationTableTest {
             assertThatThrownBy(usage::sync).isInstanceOf(IOException.class);
             UsageCounter counter = series.ledger(System.currentTimeMillis()).counter(new UsageKey(1, 1), 1);
             return counter != null && counter.tryReserve(1, /* limit= */ 1) && !counter.tryReserve(1, /* limit= */ 1);
+        }
+    }
+
+    private boolean rotatesTicketKeys(MemberStore store) throws IOException {
+        SealingKeys.append(folder.resolve("keys"));
+        var now = new AtomicReference<>(Instant.EPOCH);
+        List<byte[]> encrypting = new CopyOnWriteArrayList<>();
+        try (var tickets = new TicketKeyService(
+                now::get,
+                secrets -> encrypting.add(secrets.getFirst()),
+                new TicketKeyService.Fleet("alone", _ -> store, new TaskSupervisor()))) {
+            tickets.shareBy(SealingKeys.read(folder.resolve("keys")));
+            now.set(Instant.EPOCH.plus(Duration.ofDays(1)));
+            tickets.rotate();
+            return !Arrays.equals(encrypting.getFirst(), encrypting.getLast());
         }
     }
 

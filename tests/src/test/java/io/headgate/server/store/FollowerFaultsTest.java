@@ -50,7 +50,8 @@ class FollowerFaultsTest {
             "limit-control",
             "limit-shares",
             "map-follower",
-            "quota-usage");
+            "quota-usage",
+            "ticket-keys");
 
     @TempDir
     Path directory;

@@ -122,6 +122,10 @@ public enum CoordinationTable {
             Needs.COMMITMENT,
             "a leader that writes each step to the store",
             "only on the side with a quorum; another node takes over"),
+    RESUME_SESSION(
+            "resume a TLS session, rotate ticket keys",
+            "each node's own schedule of keys",
+            "continues; after 1 to 2 hours, only for the node's sessions"),
     PUBLISH(
             "publish an event to an embedded topic",
             Needs.COMMITMENT,
@@ -204,7 +208,7 @@ public enum CoordinationTable {
     /** What it promises, as far as coordination goes; whether it needs any follows from this. */
     Specification<?, ?> model() {
         return switch (this) {
-            case ROUTE, START, TAIL, SERVE_CACHED, SERVE_MAP, SERVE_CERTIFICATE, RENEW_MACHINE ->
+            case ROUTE, START, TAIL, SERVE_CACHED, SERVE_MAP, SERVE_CERTIFICATE, RESUME_SESSION, RENEW_MACHINE ->
                 ConsistencyModel.CAUSAL.of(StandardObjects.register(2));
             case HEALTH ->
                 new StateGuarantee<>(

@@ -124,6 +124,14 @@ public final class StatusText {
         if (shares != null) {
             line(text, shares(shares));
         }
+        RowCells tickets = status.part("sessionTickets");
+        // A standalone node always uses its own key.
+        if (tickets != null && shared != null) {
+            line(
+                    text,
+                    "TLS session tickets: " + (tickets.text("source").equals("fleet") ? "the fleet's" : "this node's own")
+                            + " key, rotated " + duration(tickets.count("ageSeconds")) + " ago");
+        }
         RowCells member = status.part("member");
         if (member != null) {
             line(

@@ -1,4 +1,5 @@
 package io.headgate.fleet.tickets;
+import java.time.Instant;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -58,6 +59,9 @@ final class TicketKeyExchange implements AutoCloseable {
 
     /** The digest of the last keys that a leader has granted. */
     private String received = NOTHING_RECEIVED;
+
+    /** The start of the period in which they arrived. */
+    private Instant receivedIn = Instant.MIN;
 
     /** The answered requests, each with the digest of the keys that it got. */
     private Map<KeyValue, String> answered = Map.of();
@@ -139,12 +143,18 @@ final class TicketKeyExchange implements AutoCloseable {
             // From here on, nothing can open this grant, nor its copies in backups.
             own = null;
             String keys = new String(SealedBox.open(asked.pair().getPrivate(), box.text(), context), UTF_8);
+            receivedIn = schedule.rotatedAt();
             schedule.adopt(keys);
             received = digest(keys);
         }
     }
 
     private void request(SealingKeys sealing) throws GeneralSecurityException {
+        if (!received.equals(NOTHING_RECEIVED) && !schedule.isShared() && !schedule.rotatedAt().equals(receivedIn)) {
+            // The schedule has discarded the keys because the clock was wrong, and that may be corrected now.
+            received = NOTHING_RECEIVED;
+            own = null;
+        }
         Bytes key = keyOf(REQUEST, lease);
         OwnRequest asked = own;
         // A restored store may have lost the request.
@@ -188,6 +198,7 @@ final class TicketKeyExchange implements AutoCloseable {
         // One node with a wrong file of sealing keys must not keep all others from sharing.
         if (all.size() - answers.size() > answers.size() + 1) {
             resignedWith = sealing.ids();
+            schedule.unshare();
             store.delete(KeyRange.of(LEADER));
             return false;
         }

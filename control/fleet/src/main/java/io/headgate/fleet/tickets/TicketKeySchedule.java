@@ -134,6 +134,11 @@ final class TicketKeySchedule {
         return encode();
     }
 
+    /** Makes all keys the node's own, because it has led but reached too few others. */
+    synchronized void unshare() {
+        keys.forEach(key -> key.isShared = false);
+    }
+
     /** Returns the keys as one line, which is secret. */
     synchronized String encode() {
         return keys.stream().map(Key::encode).collect(Collectors.joining(" "));

@@ -17,7 +17,8 @@ import javax.crypto.spec.SecretKeySpec;
  * SessionScope}. Proxies with the same secrets resume each other's sessions. Thread-safe.
  *
  * <p>New secrets are applied to all contexts at once, not at their next handshake: an idle context would keep the key
- * that decrypts its last tickets. Both TLS libraries allow that while other threads are in a handshake.
+ * that decrypts its last tickets. Both TLS libraries allow that while other threads are in a handshake: tcnative's
+ * ticket callback copies a key under a read lock, and that of Netty's QUIC reads a volatile array.
  */
 public final class SessionTickets {
     /** The parts of a ticket key each have this size: its public name, its HMAC key and its AES key. */
