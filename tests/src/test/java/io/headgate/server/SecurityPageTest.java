@@ -147,6 +147,12 @@ class SecurityPageTest {
                     "A request is served only",
                     "ClientAuthListenerTest aConnectionServesOnlyHostsWithItsOwnPolicyOrNone"),
             entry("A resumed TLS", "ClientAuthListenerTest aSessionIsResumedOnlyUnderItsOwnVersionOfItsOwnPolicy"),
+            entry(
+                    "A revoked client certificate resumes",
+                    "SessionResumptionTest aResumedSessionKeepsItsClientCertificateUntilThatIsRevoked"),
+            entry(
+                    "Session ticket keys",
+                    "TicketKeyExchangeTest noTicketKeyIsInTheHistoryOrABackupEvenWithTheSealingKeys"),
             entry("A new CRL", "ClientAuthListenerTest aNewCrlAppliesToOpenConnections"),
             entry("With `crl`", "ClientAuthPolicyTest everyCaOfTheChainNeedsACrl"),
             entry("No route, host", "IdentityHeadersTest noRouteHostOrListenerForwardsAClaimedIdentity"),

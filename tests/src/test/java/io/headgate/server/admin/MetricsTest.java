@@ -293,6 +293,7 @@ final class MetricsTest {
         node.apply(
                 TWO_POOLS
                         .replace("hosts:\n", "hosts:\n" + MANAGED_HOST + PROBE_HOST)
+                        .replace("protocol: https\n", "protocol: https\n    http3: true\n")
                         .replace("maps: { near:", "maps: { probed: { fallback: near, measured: {} }, near:"),
                 RunningNode.ANY_PORT);
         sendAMalformedRequest();

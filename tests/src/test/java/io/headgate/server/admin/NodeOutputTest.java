@@ -106,6 +106,7 @@ public final class NodeOutputTest {
             mask("(?m)^(  \"version\" : )\"[^\"]*\"", "$1\"0.1.0\""),
             mask("(\"java\" : )\"[^\"]*\"", "$1\"25\""),
             mask("(\"uptimeSeconds\" : )\\d+", "$160"),
+            mask("(\"source\" : \"node\",\\s+\"ageSeconds\" : )\\d+", "$160"),
             mask("(\"\\w+Millis\" : )(?!0\\.0\\b)[0-9.E-]+", "$11.5"),
             // Tasks start in any order, and may fail once while the member elects itself.
             mask("(?s)(\"tasks\" : )\\[ \\{.*?\n  } ]", "$1[ ]"),
@@ -118,7 +119,7 @@ public final class NodeOutputTest {
             mask("(?m)^(jvm_gc_collection_seconds|headgate_task)_.*\n", ""),
             mask("java=\"[^\"]*\",version=\"[^\"]*\"", "java=\"25\",version=\"0.1.0\""),
             mask("(?m)^((jvm|process|headgate_store)_.*) \\S+$", "$1 #"),
-            mask("(?m)^(headgate_config_applied_timestamp_seconds) .*$", "$1 #"),
+            mask("(?m)^(headgate_(config_applied_timestamp|session_ticket_key_age)_seconds) .*$", "$1 #"),
             mask("(?m)^(headgate_endpoint_latency_seconds.*) (?!0\\.0$)\\S+$", "$1 #"),
             mask("(?m)^(headgate_route_duration_seconds_(sum.*|bucket.*le=\"[0-9.E-]+\"\\})) \\S+$", "$1 #"));
 

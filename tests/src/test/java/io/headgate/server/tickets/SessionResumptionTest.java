@@ -122,11 +122,11 @@ final class SessionResumptionTest {
     }
 
     @Test
-    void aTicketAllowsNoEarlyDataAndATls12SessionLastsAnHour() throws Exception {
+    void earlyDataIsRejectedAndATls12SessionLastsAnHour() throws Exception {
         Connection quic = site.resume(site.connect(Transport.QUIC, a.ports, OPEN), b.ports);
 
         assertResumed(List.of(quic));
-        assertThat(quic.output()).contains("type=Handshake").doesNotContain("type=0RTT");
+        assertThat(quic.output()).contains("Early data was rejected by server");
         assertThat(site.connect(Transport.HTTPS_1_3, a.ports, OPEN).output()).contains("Max Early Data: 0");
         assertThat(site.connect(Transport.HTTPS_1_2, a.ports, OPEN).output()).contains("lifetime hint: 3600 ");
     }

@@ -59,13 +59,19 @@ final class TlsSite implements AutoCloseable {
         }
     }
 
-    /** The ports of one proxy. Each policy has its own {@code tcp} listener. */
-    record Ports(int web, int open, int staff, int optional) {
+    /**
+     * The ports of one proxy. Each policy has its own {@code tcp} listener, and also its own for QUIC, because
+     * {@code gtlsclient} sends the same server name for every host.
+     */
+    record Ports(int web, int open, int staff, int optional, int quicStaff, int quicOptional) {
         static Ports free() {
-            return new Ports(FreePorts.next(), FreePorts.next(), FreePorts.next(), FreePorts.next());
+            return new Ports(FreePorts.next(), FreePorts.next(), FreePorts.next(), FreePorts.next(), FreePorts.next(), FreePorts.next());
         }
 
         int of(Transport transport, String host) {
+            if (transport == Transport.QUIC && !host.equals(OPEN)) {
+                return host.equals(STAFF) ? quicStaff : quicOptional;
+            }
             if (!transport.isTcpListener()) {
                 return web;
             }
@@ -80,7 +86,9 @@ final class TlsSite implements AutoCloseable {
                       open: { bind: "127.0.0.1:%d" }
                       staff: { bind: "127.0.0.1:%d" }
                       optional: { bind: "127.0.0.1:%d" }
-                    """.formatted(web, open, staff, optional);
+                      quic-staff: { bind: "127.0.0.1:%d" }
+                      quic-optional: { bind: "127.0.0.1:%d" }
+                    """.formatted(web, open, staff, optional, quicStaff, quicOptional);
         }
     }
 
@@ -121,6 +129,8 @@ final class TlsSite implements AutoCloseable {
                   open: { bind: "127.0.0.1:%d", protocol: tcp, pool: raw, SERVER }
                   staff: { bind: "127.0.0.1:%d", protocol: tcp, pool: raw, SERVER, tls: { REQUIRED } }
                   optional: { bind: "127.0.0.1:%d", protocol: tcp, pool: raw, SERVER, tls: { OPTIONAL } }
+                  quic-staff: { bind: "127.0.0.1:%d", protocol: https, http3: true, SERVER, tls: { REQUIRED } }
+                  quic-optional: { bind: "127.0.0.1:%d", protocol: https, http3: true, SERVER, tls: { OPTIONAL } }
                 hosts:
                   open.test: { routes: [{ pool: app }] }
                   optional.test: { tls: { OPTIONAL }, routes: [{ pool: app }] }
@@ -131,10 +141,10 @@ final class TlsSite implements AutoCloseable {
                         headers: { request: { set: { x-user: { template: "${client-certificate.subject}" } } } }
                         pool: app
                 pools:
-                  app: { endpoints: ["127.0.0.1:%5$d"] }
-                  raw: { endpoints: ["127.0.0.1:%5$d"] }
+                  app: { endpoints: ["127.0.0.1:%7$d"] }
+                  raw: { endpoints: ["127.0.0.1:%7$d"] }
                 """
-                .formatted(ports.web, ports.open, ports.staff, ports.optional, backend.port())
+                .formatted(ports.web, ports.open, ports.staff, ports.optional, ports.quicStaff, ports.quicOptional, backend.port())
                 .replace("SERVER", "certificates: [{ cert: DIR/server.pem, key: DIR/server.key }]")
                 .replace("REQUIRED", "client-auth: { ca: DIR/staff.pem, crl: DIR/staff.crl }")
                 .replace("OPTIONAL", "client-auth: { ca: DIR/staff.pem, mode: optional }")
@@ -177,10 +187,10 @@ final class TlsSite implements AutoCloseable {
                             offered == null ? "-cert alice.pem -key alice.key" : "-sess_in " + offered.getFileName()));
             return new Connection(transport, host, output.contains("\nReused, "), output, session);
         }
-        // With the transport parameters of an earlier connection, the client sends 0-RTT data if its ticket allows it.
+        // With the transport parameters of an earlier connection, the client attempts 0-RTT.
         String output = execute(("gtlsclient --no-quic-dump --no-http-dump --exit-on-all-streams-close --download=."
-                        + " --tp-file=parameters --session-file=%s --sni=%s%s 127.0.0.1 %d https://%2$s/body")
-                .formatted(session.getFileName(), host, offered == null ? " --cert=alice.pem --key=alice.key" : "", port));
+                        + " --tp-file=parameters --session-file=%s %s127.0.0.1 %d https://%s/body")
+                .formatted(session.getFileName(), offered == null ? "--cert=alice.pem --key=alice.key " : "", port, host));
         int flightBytes = SERVER_FLIGHT
                 .matcher(output)
                 .results()

@@ -60,6 +60,12 @@ final class NodePages {
                 .add("Event loops", Cell.of(status.count("workers")).withNote(status.text("transport")))
                 .add("Store member", Cell.of(status.text("member_name")).withNote(status.text("member_problem")))
                 .add("File", Cell.code(status.text("file")));
+        if (status.has("session_tickets_source")) {
+            facts.add(
+                    "Session ticket key",
+                    Cell.of(status.text("session_tickets_source").equals("fleet") ? "the fleet's" : "the node's own")
+                            .withNote("rotated " + status.count("session_tickets_age_seconds") / 60 + " min ago"));
+        }
         if (status.has("sql_bind")) {
             facts.add(
                             "SQL sessions waiting",

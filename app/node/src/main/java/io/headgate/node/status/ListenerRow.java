@@ -1,4 +1,5 @@
 package io.headgate.node.status;
+import io.headgate.telemetry.RowCells;
 
 import static io.headgate.telemetry.ColumnOutput.counter;
 import static io.headgate.telemetry.ColumnOutput.gauge;
@@ -78,7 +79,7 @@ public record ListenerRow(String name, @Nullable ListenerConfig config, Listener
                             shown("BIND").ifEmpty("removed")),
                     text("protocol", "Configured protocol; empty if the listener was removed.", ListenerRow::protocol),
                     flag("http3", "Whether the listener serves HTTP/3.", ListenerRow::http3),
-                    words("PROTOCOL", row -> row.text("protocol") + (row.flag("http3") ? "+h3" : "")),
+                    words("PROTOCOL", ListenerRow::protocolText),
                     count(
                             "open",
                             "Open client connections.",
@@ -220,6 +221,11 @@ public record ListenerRow(String name, @Nullable ListenerConfig config, Listener
 
     private String protocol() {
         return config == null ? "" : config.protocol();
+    }
+
+    private static String protocolText(RowCells row) {
+        String protocol = row.text("protocol");
+        return protocol.isEmpty() ? "-" : protocol + (row.flag("http3") ? "+h3" : "");
     }
 
     private boolean http3() {

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /** Writes a listener's {@code tls.ciphers} and {@code tls.groups}, without the algorithms that Headgate lacks. */
 public final class CipherSettings {
     /** The difference from a server that issues no session tickets. */
-    public static final String TICKETS = "Headgate may issue session tickets, whose keys stay in memory and rotate.";
+    public static final String TICKETS = "Headgate issues session tickets, whose keys stay in memory and rotate.";
 
     private CipherSettings() {}
 

@@ -64,7 +64,7 @@ final class FixedSettings {
             new FixedSetting(
                     "ssl_session_(timeout|ticket_key)",
                     NEVER,
-                    "Sessions have Headgate's own lifetime and ticket keys, and resume only on the same node."),
+                    "Sessions have Headgate's own lifetime and ticket keys, which a fleet with sealing keys shares."),
             new FixedSetting("(.*_)?ssl_conf_command", NEVER, "Headgate does not pass commands to OpenSSL."),
             new FixedSetting(".*_ssl_protocols", "TLSv1\\.2 TLSv1\\.3", "Headgate offers endpoints TLS 1.2 and 1.3."),
             new FixedSetting(".*_ssl_ciphers", "DEFAULT", "Headgate offers endpoints its own cipher suites."),
