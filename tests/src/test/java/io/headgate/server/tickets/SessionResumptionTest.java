@@ -174,7 +174,9 @@ final class SessionResumptionTest {
         b.reload();
         CertifiedKey alice = ca.issue("alice", List.of("alice"), Instant.now(), Await.LIMIT);
         Files.writeString(site.directory.resolve("alice.pem"), alice.certificatesPem());
-        Files.writeString(site.directory.resolve("alice.key"), alice.keyPem());
+        Files.writeString(site.directory.resolve("jdk.key"), alice.keyPem());
+        // GnuTLS cannot read the JDK's encoding of the key.
+        site.execute("openssl ec -in jdk.key -out alice.key");
         List<Connection> first = connectToA(STAFF);
         assertResumed(resume(first, b));
 

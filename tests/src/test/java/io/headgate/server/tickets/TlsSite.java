@@ -203,7 +203,8 @@ final class TlsSite implements AutoCloseable {
         return new Connection(transport, host, flightBytes <= MAX_RESUMED_FLIGHT_BYTES, output + response, session);
     }
 
-    private String execute(String command) throws Exception {
+    /** Runs a program in the directory, and returns its output. */
+    String execute(String command) throws Exception {
         Path output = directory.resolve("output");
         Process process = new ProcessBuilder(command.split(" ", -1))
                 .directory(directory.toFile())
