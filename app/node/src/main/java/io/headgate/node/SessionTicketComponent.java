@@ -74,7 +74,8 @@ final class SessionTicketComponent implements NodeComponent {
         if (keys != null) {
             NodeConfigWatcher nodeFile = context.nodeFile();
             keys.rotate();
-            keys.shareBy(hasTls && !isLeaving && nodeFile != null ? nodeFile.now().sealingKeys() : null);
+            keys.shareBy(
+                    hasTls && !isLeaving && nodeFile != null ? nodeFile.now().sealingKeys() : null);
         }
     }
 

@@ -118,7 +118,8 @@ final class SessionResumptionTest {
 
         a.useSecrets(3, 2);
         assertThat(resume(first, a)).noneMatch(Connection::isResumed).allMatch(Connection::isServed);
-        assertResumed(resume(renewed.stream().filter(each -> !each.transport().isTls12()).toList(), a));
+        assertResumed(resume(
+                renewed.stream().filter(each -> !each.transport().isTls12()).toList(), a));
     }
 
     @Test
@@ -181,7 +182,10 @@ final class SessionResumptionTest {
         assertResumed(resume(first, b));
 
         Instant expired = alice.leaf().getNotAfter().toInstant().plusSeconds(1);
-        Await.until(Await.LIMIT.multipliedBy(2), () -> "the expiry", () -> Instant.now().isAfter(expired));
+        Await.until(
+                Await.LIMIT.multipliedBy(2),
+                () -> "the expiry",
+                () -> Instant.now().isAfter(expired));
 
         List<Connection> late = resume(first, b);
         assertThat(late).allMatch(Connection::isResumed).noneMatch(Connection::isServed);

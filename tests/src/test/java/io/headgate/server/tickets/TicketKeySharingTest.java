@@ -132,7 +132,9 @@ final class TicketKeySharingTest {
         RunningStore store = startStore();
         Node unsealed = new Node("unsealed").join(store, "").startInThisProcess();
         List<Connection> local = connect(unsealed);
-        assertThat(store.ok("get", "--prefix", "/headgate/")).contains("unsealed").doesNotContain("/tickets/");
+        assertThat(store.ok("get", "--prefix", "/headgate/"))
+                .contains("unsealed")
+                .doesNotContain("/tickets/");
         Node a = new Node("a").join(store, SEALING_KEYS).startInThisProcess();
         Node b = new Node("b").join(store, SEALING_KEYS).startInThisProcess();
         a.awaitSharing();

@@ -11,7 +11,6 @@ import io.headgate.testkit.StubBackend;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
@@ -65,7 +64,13 @@ final class TlsSite implements AutoCloseable {
      */
     record Ports(int web, int open, int staff, int optional, int quicStaff, int quicOptional) {
         static Ports free() {
-            return new Ports(FreePorts.next(), FreePorts.next(), FreePorts.next(), FreePorts.next(), FreePorts.next(), FreePorts.next());
+            return new Ports(
+                    FreePorts.next(),
+                    FreePorts.next(),
+                    FreePorts.next(),
+                    FreePorts.next(),
+                    FreePorts.next(),
+                    FreePorts.next());
         }
 
         int of(Transport transport, String host) {
@@ -109,13 +114,15 @@ final class TlsSite implements AutoCloseable {
         this.directory = directory;
         staff = OpenSslCa.selfSigned(directory, "staff", OpenSslCa.CA);
         alice = staff.issue("alice", "extendedKeyUsage=clientAuth");
-        OpenSslCa.selfSigned(directory, "server", "subjectAltName=DNS:%s,DNS:%s,DNS:%s".formatted(OPEN, STAFF, OPTIONAL));
+        OpenSslCa.selfSigned(
+                directory, "server", "subjectAltName=DNS:%s,DNS:%s,DNS:%s".formatted(OPEN, STAFF, OPTIONAL));
         writeCrl();
         Files.writeString(directory.resolve("request"), "");
     }
 
     void writeCrl(OpenSslCa... revoked) throws IOException {
-        Files.writeString(directory.resolve("staff.crl"), staff.crl(Instant.now().plus(Duration.ofDays(7)), revoked));
+        Files.writeString(
+                directory.resolve("staff.crl"), staff.crl(Instant.now().plus(Duration.ofDays(7)), revoked));
     }
 
     void revokeAlice() throws IOException {
@@ -143,8 +150,14 @@ final class TlsSite implements AutoCloseable {
                 pools:
                   app: { endpoints: ["127.0.0.1:%7$d"] }
                   raw: { endpoints: ["127.0.0.1:%7$d"] }
-                """
-                .formatted(ports.web, ports.open, ports.staff, ports.optional, ports.quicStaff, ports.quicOptional, backend.port())
+                """.formatted(
+                        ports.web,
+                        ports.open,
+                        ports.staff,
+                        ports.optional,
+                        ports.quicStaff,
+                        ports.quicOptional,
+                        backend.port())
                 .replace("SERVER", "certificates: [{ cert: DIR/server.pem, key: DIR/server.key }]")
                 .replace("REQUIRED", "client-auth: { ca: DIR/staff.pem, crl: DIR/staff.crl }")
                 .replace("OPTIONAL", "client-auth: { ca: DIR/staff.pem, mode: optional }")
@@ -178,19 +191,23 @@ final class TlsSite implements AutoCloseable {
         if (transport != Transport.QUIC) {
             Files.writeString(
                     directory.resolve("request"), "GET / HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n");
-            String output = execute("openssl s_client -ign_eof -state -connect 127.0.0.1:%d -servername %s %s -sess_out %s %s"
-                    .formatted(
-                            port,
-                            host,
-                            transport.isTls12() ? "-tls1_2" : "-tls1_3",
-                            session.getFileName(),
-                            offered == null ? "-cert alice.pem -key alice.key" : "-sess_in " + offered.getFileName()));
+            String output =
+                    execute("openssl s_client -ign_eof -state -connect 127.0.0.1:%d -servername %s %s -sess_out %s %s"
+                            .formatted(
+                                    port,
+                                    host,
+                                    transport.isTls12() ? "-tls1_2" : "-tls1_3",
+                                    session.getFileName(),
+                                    offered == null
+                                            ? "-cert alice.pem -key alice.key"
+                                            : "-sess_in " + offered.getFileName()));
             return new Connection(transport, host, output.contains("\nReused, "), output, session);
         }
         // With the transport parameters of an earlier connection, the client attempts 0-RTT.
         String output = execute(("gtlsclient --no-quic-dump --no-http-dump --exit-on-all-streams-close --download=."
                         + " --tp-file=parameters --session-file=%s %s127.0.0.1 %d https://%s/body")
-                .formatted(session.getFileName(), offered == null ? "--cert=alice.pem --key=alice.key " : "", port, host));
+                .formatted(
+                        session.getFileName(), offered == null ? "--cert=alice.pem --key=alice.key " : "", port, host));
         int flightBytes = SERVER_FLIGHT
                 .matcher(output)
                 .results()

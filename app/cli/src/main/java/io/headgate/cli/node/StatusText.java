@@ -129,7 +129,8 @@ public final class StatusText {
         if (tickets != null && shared != null) {
             line(
                     text,
-                    "TLS session tickets: " + (tickets.text("source").equals("fleet") ? "the fleet's" : "this node's own")
+                    "TLS session tickets: "
+                            + (tickets.text("source").equals("fleet") ? "the fleet's" : "this node's own")
                             + " key, rotated " + duration(tickets.count("ageSeconds")) + " ago");
         }
         RowCells member = status.part("member");

@@ -1,5 +1,4 @@
 package io.headgate.node.status;
-import io.headgate.telemetry.RowCells;
 
 import static io.headgate.telemetry.ColumnOutput.counter;
 import static io.headgate.telemetry.ColumnOutput.gauge;
@@ -25,6 +24,7 @@ import io.headgate.proxy.stats.ProxyStats;
 import io.headgate.proxy.stats.TlsRejection;
 import io.headgate.telemetry.ColumnOutput.InScrape;
 import io.headgate.telemetry.Relation;
+import io.headgate.telemetry.RowCells;
 import io.headgate.telemetry.RowFilter;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,5 +1,4 @@
 package io.headgate.fleet.tickets;
-import java.time.Instant;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -21,6 +20,7 @@ import java.security.KeyPairGenerator;
 import java.security.MessageDigest;
 import java.security.PublicKey;
 import java.security.spec.X509EncodedKeySpec;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -150,7 +150,9 @@ final class TicketKeyExchange implements AutoCloseable {
     }
 
     private void request(SealingKeys sealing) throws GeneralSecurityException {
-        if (!received.equals(NOTHING_RECEIVED) && !schedule.isShared() && !schedule.rotatedAt().equals(receivedIn)) {
+        if (!received.equals(NOTHING_RECEIVED)
+                && !schedule.isShared()
+                && !schedule.rotatedAt().equals(receivedIn)) {
             // The schedule has discarded the keys because the clock was wrong, and that may be corrected now.
             received = NOTHING_RECEIVED;
             own = null;
@@ -230,7 +232,8 @@ final class TicketKeyExchange implements AutoCloseable {
 
     private static Bytes seal(SealingKeys sealing, List<String> ids, String text, String context) {
         return Bytes.of(ids.stream()
-                .map(id -> id + " " + sealing.seal(id, new Secret(text), context).data())
+                .map(id ->
+                        id + " " + sealing.seal(id, new Secret(text), context).data())
                 .collect(Collectors.joining("\n")));
     }
 

@@ -105,7 +105,9 @@ final class TicketKeySchedule {
         for (Key key : candidates) {
             // A leader whose clock is ahead has entered the next period already.
             boolean isDue = key.period >= period - 1 && key.period <= period + 2;
-            if (isDue && count(kept, key.period) < MAX_KEYS_PER_PERIOD && kept.stream().noneMatch(key::isSame)) {
+            if (isDue
+                    && count(kept, key.period) < MAX_KEYS_PER_PERIOD
+                    && kept.stream().noneMatch(key::isSame)) {
                 kept.add(key);
             }
         }

@@ -246,7 +246,8 @@ final class TicketKeyExchangeTest {
         List<String> before = keys(follower.schedule);
         String planted = new TicketKeySchedule(random, hour(0)).share();
 
-        for (Bytes value : List.of(outdated, Bytes.of(planted), Bytes.of(sealing.ids().getFirst() + " " + planted))) {
+        for (Bytes value :
+                List.of(outdated, Bytes.of(planted), Bytes.of(sealing.ids().getFirst() + " " + planted))) {
             store.put(grantKey, value);
             follower.sync();
             assertThat(keys(follower.schedule)).isEqualTo(before);
@@ -293,7 +294,9 @@ final class TicketKeyExchangeTest {
                 readable.addAll(List.of(box, new String(Base64.getDecoder().decode(box), ISO_8859_1)));
             }
         }
-        assertThat(publicKeys).as("one for each of three grants, and an unused one").hasSize(4);
+        assertThat(publicKeys)
+                .as("one for each of three grants, and an unused one")
+                .hasSize(4);
         for (String secret : secrets) {
             String raw = new String(HexFormat.of().parseHex(secret), ISO_8859_1);
             assertThat(readable).allSatisfy(text -> assertThat(text).doesNotContain(secret, raw));

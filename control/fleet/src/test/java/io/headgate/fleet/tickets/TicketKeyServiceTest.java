@@ -42,8 +42,7 @@ final class TicketKeyServiceTest {
             service = new TicketKeyService(
                     () -> now,
                     secrets -> keys = hex(secrets),
-                    new TicketKeyService.Fleet(
-                            "n" + nodes.size(), timeout -> new MemberStore(member, timeout), tasks));
+                    new TicketKeyService.Fleet("n" + nodes.size(), timeout -> new MemberStore(member, timeout), tasks));
             service.shareBy(sealingKeys);
             nodes.add(this);
         }
@@ -110,9 +109,11 @@ final class TicketKeyServiceTest {
 
         awaitAgreement(follower, new Node(sealing));
         try (Store store = new MemberStore(member, Await.LIMIT)) {
-            Await.until("another leader", () -> store.get(TicketKeyExchange.LEADER)
-                    .filter(entry -> !entry.value().text().equals("n0"))
-                    .isPresent());
+            Await.until(
+                    "another leader",
+                    () -> store.get(TicketKeyExchange.LEADER)
+                            .filter(entry -> !entry.value().text().equals("n0"))
+                            .isPresent());
         }
     }
 

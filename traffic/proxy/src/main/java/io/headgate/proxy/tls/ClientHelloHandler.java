@@ -158,12 +158,19 @@ public final class ClientHelloHandler extends AbstractSniHandler<HandshakePlanne
         switch (plan) {
             case Plan.Serve serve -> {
                 served = serve;
-                start(context, serve.certificate().newHandler(context.alloc(), serve.parameters(), serve.clientAuth(), serve.tickets()));
+                start(
+                        context,
+                        serve.certificate()
+                                .newHandler(context.alloc(), serve.parameters(), serve.clientAuth(), serve.tickets()));
             }
             case Plan.Challenge(var certificate) ->
                 start(
                         context,
-                        certificate.newHandler(context.alloc(), TlsParameters.ALPN_CHALLENGE, /* clientAuth= */ null, /* tickets= */ null));
+                        certificate.newHandler(
+                                context.alloc(),
+                                TlsParameters.ALPN_CHALLENGE,
+                                /* clientAuth= */ null,
+                                /* tickets= */ null));
             case Plan.Reject(var reason) -> reject(context, reason);
             case Plan.Missing missing -> follow(context, missing.otherwise());
         }

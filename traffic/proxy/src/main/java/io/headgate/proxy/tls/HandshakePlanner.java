@@ -123,7 +123,11 @@ public final class HandshakePlanner {
             return certificate == null
                     ? new Plan.Reject(TlsRejection.UNRECOGNIZED_NAME)
                     : new Plan.Serve(
-                            certificate, tls.parameters(), clientAuth, new CertificateScope.ByName(currentNames, sni), tickets);
+                            certificate,
+                            tls.parameters(),
+                            clientAuth,
+                            new CertificateScope.ByName(currentNames, sni),
+                            tickets);
         }
         if (!tls.hasFiles()) {
             return new Plan.Reject(TlsRejection.UNRECOGNIZED_NAME);

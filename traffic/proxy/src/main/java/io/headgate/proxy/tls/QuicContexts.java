@@ -46,13 +46,11 @@ final class QuicContexts {
     /** A ticket contains this value. Netty's default differs in each process, and its QUIC builder has no setter. */
     private static void setSessionIdContext(QuicSslContextBuilder builder, SessionScope scope) {
         try {
-            var context = (SessionIdContextBuilder)
-                    MethodHandles.privateLookupIn(QuicSslContextBuilder.class, MethodHandles.lookup())
-                            .findVarHandle(
-                                    QuicSslContextBuilder.class,
-                                    "sessionIdContextBuilder",
-                                    SessionIdContextBuilder.class)
-                            .get(builder);
+            var context = (SessionIdContextBuilder) MethodHandles.privateLookupIn(
+                            QuicSslContextBuilder.class, MethodHandles.lookup())
+                    .findVarHandle(
+                            QuicSslContextBuilder.class, "sessionIdContextBuilder", SessionIdContextBuilder.class)
+                    .get(builder);
             context.setSessionIdContextOverride(scope.digest());
         } catch (ReflectiveOperationException _) {
             // The field is inaccessible on the module path. Sessions then resume only with this context.

@@ -32,7 +32,10 @@ final class ServerCertificate {
     private record Use(TlsParameters parameters, ClientAuthPolicy.@Nullable Id clientAuth, boolean isQuic) {}
 
     /** @param tickets the source of the context's ticket keys; null while the TLS library generates them */
-    private record Cached(@Nullable ClientAuthPolicy version, SslContext context, @Nullable SessionTickets tickets) {}
+    private record Cached(
+            @Nullable ClientAuthPolicy version,
+            SslContext context,
+            @Nullable SessionTickets tickets) {}
 
     ServerCertificate(Supplier<CertifiedKey> source) {
         this.source = source;

@@ -84,7 +84,11 @@ public record TcpTermination(ServerTls tls, Set<String> managedNames) {
             case Plan.Challenge(var certificate) ->
                 new Start.Handshake(
                         new TlsStream(
-                                certificate.newEngine(allocator, TlsParameters.ALPN_CHALLENGE, /* clientAuth= */ null, /* tickets= */ null),
+                                certificate.newEngine(
+                                        allocator,
+                                        TlsParameters.ALPN_CHALLENGE,
+                                        /* clientAuth= */ null,
+                                        /* tickets= */ null),
                                 received),
                         /* clientAuth= */ null,
                         /* isChallenge= */ true);

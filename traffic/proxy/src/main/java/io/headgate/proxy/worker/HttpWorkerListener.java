@@ -105,7 +105,12 @@ public final class HttpWorkerListener {
     /** Returns the planner for the TLS handshake of a connection to {@code local}. */
     public HandshakePlanner planner(ServerTls tls, ProxyWorker worker, InetAddress local) {
         return new HandshakePlanner(
-                tls, () -> listener.serverNames(), name -> listener.hostTls(name), worker.managedCertificates(), worker.sessionTickets(), local);
+                tls,
+                () -> listener.serverNames(),
+                name -> listener.hostTls(name),
+                worker.managedCertificates(),
+                worker.sessionTickets(),
+                local);
     }
 
     /** Counts a failed TLS handshake, and reports it if the client's certificate is the cause. */

@@ -48,7 +48,8 @@ final class ManagedCertificatesTest {
         TlsParameters parameters = TlsParameters.ALPN_CHALLENGE;
         var context = (ReferenceCounted) first.retainContext(parameters, /* clientAuth= */ null, /* tickets= */ null);
         context.release();
-        SslHandler connection = first.newHandler(ByteBufAllocator.DEFAULT, parameters, /* clientAuth= */ null, /* tickets= */ null);
+        SslHandler connection =
+                first.newHandler(ByteBufAllocator.DEFAULT, parameters, /* clientAuth= */ null, /* tickets= */ null);
 
         managed.put(NAME, () -> key);
         assertThat(context.refCnt()).isEqualTo(1);
@@ -56,8 +57,9 @@ final class ManagedCertificatesTest {
         assertThat(context.refCnt()).isZero();
 
         // A handshake may have selected the certificate just before its renewal.
-        ReferenceCountUtil.release(first.newHandler(ByteBufAllocator.DEFAULT, parameters, /* clientAuth= */ null, /* tickets= */ null)
-                .engine());
+        ReferenceCountUtil.release(
+                first.newHandler(ByteBufAllocator.DEFAULT, parameters, /* clientAuth= */ null, /* tickets= */ null)
+                        .engine());
     }
 
     @Test
