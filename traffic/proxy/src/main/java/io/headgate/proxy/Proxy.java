@@ -306,8 +306,8 @@ public final class Proxy implements AutoCloseable {
     private static List<Listener> ports(ProxySnapshot snapshot) {
         List<Listener> ports = new ArrayList<>(snapshot.listeners());
         for (Listener listener : snapshot.listeners()) {
-            if (listener instanceof HttpListener http && http.quic() instanceof Listener quic) {
-                ports.add(quic);
+            if (listener instanceof HttpListener http && http.quic() != null) {
+                ports.add(http.quic());
             }
         }
         return ports;
