@@ -166,7 +166,7 @@ final class TlsSite implements AutoCloseable {
 
     /** Connects with a full handshake, as Alice if the host asks for a certificate. */
     Connection connect(Transport transport, Ports ports, String host) throws Exception {
-        Connection first = run(transport, ports, host, /* session= */ null);
+        Connection first = run(transport, ports, host, /* offered= */ null);
         if (first.isResumed() || !first.isServed() || !Files.exists(first.session())) {
             throw new AssertionError("no new session: " + first);
         }
