@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies everything that must be the same for a TLS session to resume: the transport, the certificate, the
- * parameters and the client certificate policy. It covers contents and no paths, so it is equal on all nodes and changes
- * with a CRL. Changing its encoding costs each client one full handshake for each version in a fleet. Immutable.
+ * parameters and the client certificate policy. It covers contents and no paths, so it is equal on all nodes and
+ * changes with a CRL. Releases that encode it differently do not resume each other's sessions. Immutable.
  */
 final class SessionScope {
     /** The lifetime of a TLS 1.2 session. A renewed ticket carries the same master secret, but does not extend it. */

@@ -23,8 +23,8 @@
  * <h2>Session resumption</h2>
  *
  * <p>{@code SessionTickets} derives each context's ticket keys from the node's secrets and the context's {@code
- * SessionScope}, so a ticket can be decrypted only under the same certificate and the same version of a policy. The node
- * rotates and shares those secrets: see {@code io.headgate.fleet.tickets}.
+ * SessionScope}, so a ticket can be decrypted only under the same certificate and the same version of a policy. The
+ * node rotates and shares those secrets: see {@code io.headgate.fleet.tickets}.
  */
 @NullMarked
 package io.headgate.proxy.tls;
