@@ -1,5 +1,6 @@
 package io.headgate.bench.proxy;
 
+import io.headgate.bench.load.H2LoadOutput;
 import io.headgate.bench.load.LoadResult;
 import java.io.IOException;
 import java.nio.file.Path;

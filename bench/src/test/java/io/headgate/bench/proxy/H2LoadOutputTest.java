@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.headgate.bench.RecordedOutput;
+import io.headgate.bench.load.H2LoadOutput;
 import io.headgate.bench.load.LoadResult;
 import io.headgate.bench.process.BenchFailure;
 import java.io.IOException;

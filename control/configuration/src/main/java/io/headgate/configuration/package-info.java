@@ -12,6 +12,7 @@
  *   <li>{@code configuration.model}: the records of a validated configuration.
  *   <li>{@code configuration.read}: one reader for each section, from YAML to the model.
  *   <li>{@code configuration.tls}: the readers and checks for issuers and client certificates.
+ *   <li>{@code configuration.zone}: the names, generated records and warnings of DNS zones.
  *   <li>{@code configuration.compile}: from the model to the data plane's snapshot.
  *   <li>{@code configuration.filter}: the types of HTTP filters, each with its key.
  *   <li>{@code configuration.objects}: a configuration as separate objects, for sharing and diffing.

@@ -10,6 +10,8 @@ import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.YamlSection;
 import io.headgate.configuration.yaml.YamlValue;
 import io.headgate.configuration.yaml.YamlValue.Named;
+import io.headgate.configuration.zone.HttpsRecords;
+import io.headgate.configuration.zone.ZoneWarnings;
 import io.headgate.dns.DnsTcpLimits;
 import io.headgate.dns.steering.SteeredHost;
 import io.headgate.dns.wire.DnsName;

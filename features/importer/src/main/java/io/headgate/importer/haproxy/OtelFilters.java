@@ -1,5 +1,6 @@
 package io.headgate.importer.haproxy;
 
+import io.headgate.importer.haproxy.otel.OtelPipeline;
 import io.headgate.importer.haproxy.syntax.HaproxyDirective;
 import io.headgate.importer.haproxy.syntax.HaproxyLexer;
 import io.headgate.importer.haproxy.syntax.HaproxySection;

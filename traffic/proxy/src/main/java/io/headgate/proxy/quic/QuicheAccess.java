@@ -144,8 +144,8 @@ final class QuicheAccess {
     }
 
     /**
-     * Returns the address to which quiche has sent a connection's last packet. Netty instead tends to take the sender of
-     * the last packet that it has read, even a forged one.
+     * Returns the address to which quiche has sent a connection's last packet. Netty instead tends to take the sender
+     * of the last packet that it has read, even a forged one.
      */
     static InetSocketAddress recipient(QuicChannel channel) {
         try {

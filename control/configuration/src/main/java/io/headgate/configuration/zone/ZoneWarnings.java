@@ -1,4 +1,4 @@
-package io.headgate.configuration.read;
+package io.headgate.configuration.zone;
 
 import io.headgate.dns.zone.Zone;
 import io.headgate.dns.zone.ZoneLinter;
@@ -13,16 +13,16 @@ import java.util.function.Consumer;
  * Warns about DNS records whose targets do not resolve. It runs after all zones are read, because a target may be in
  * another zone. Used for one read of a configuration.
  */
-final class ZoneWarnings {
+public final class ZoneWarnings {
     private final SequencedMap<Zone, Consumer<List<Finding>>> authors = new LinkedHashMap<>();
 
     /** @param author knows where the zone's records are written, and warns there of what is found */
-    void add(Zone zone, Consumer<List<Finding>> author) {
+    public void add(Zone zone, Consumer<List<Finding>> author) {
         authors.put(zone, author);
     }
 
     /** Looks at all zones that were added. */
-    void tell() {
+    public void tell() {
         var review = new ZoneLinter(ZoneSet.of(authors.sequencedKeySet()));
         authors.forEach((zone, author) -> {
             List<Finding> findings = review.of(zone);

@@ -1,4 +1,4 @@
-package io.headgate.configuration.read;
+package io.headgate.configuration.zone;
 
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.TextRule;
@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param apex the zone's name
  */
-record ZoneNameReader(DnsName apex) {
+public record ZoneNameReader(DnsName apex) {
 
     /** @throws IllegalArgumentException if it is none */
-    DnsName parse(String text) {
+    public DnsName parse(String text) {
         return text.indexOf('.') < 0 ? DnsName.parse(text, apex) : DnsName.parse(text);
     }
 
@@ -26,7 +26,7 @@ record ZoneNameReader(DnsName apex) {
      *
      * @throws IllegalArgumentException if it is none
      */
-    DnsName parseOwner(String text) {
+    public DnsName parseOwner(String text) {
         if (text.indexOf('.') < 0) {
             return DnsName.parse(text, apex);
         }
@@ -35,7 +35,7 @@ record ZoneNameReader(DnsName apex) {
     }
 
     @Nullable
-    DnsName read(YamlValue value) {
+    public DnsName read(YamlValue value) {
         String text = value.text(TextRule.ANY);
         try {
             return text == null ? null : parse(text);
@@ -45,7 +45,7 @@ record ZoneNameReader(DnsName apex) {
     }
 
     /** {@code admin@example.com}, whose dots before the @ are none of the name (RFC 1035, section 8). */
-    static @Nullable DnsName mailbox(YamlValue value) {
+    public static @Nullable DnsName mailbox(YamlValue value) {
         String text = value.text(TextRule.ANY);
         if (text == null) {
             return null;

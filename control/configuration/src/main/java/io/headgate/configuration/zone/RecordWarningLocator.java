@@ -1,4 +1,4 @@
-package io.headgate.configuration.read;
+package io.headgate.configuration.zone;
 
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.YamlNode.Scalar;
@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * @param nameServers of the zone, or the file that has them
  * @param places where the records of some names begin
  */
-record RecordWarningLocator(
+public record RecordWarningLocator(
         ZoneNameReader names, YamlValue nameServers, Function<Set<DnsName>, Map<DnsName, Named>> places) {
 
-    void warn(List<Finding> findings) {
+    public void warn(List<Finding> findings) {
         Map<DnsName, Named> known =
                 places.apply(findings.stream().map(Finding::owner).collect(Collectors.toSet()));
         for (Finding finding : findings) {
@@ -37,7 +37,7 @@ record RecordWarningLocator(
     }
 
     /** Warns of a zone that is in a file: there whole names are told by a dot, and none is meant otherwise. */
-    void warnOfFile(List<Finding> findings) {
+    public void warnOfFile(List<Finding> findings) {
         for (Finding finding : findings) {
             if (finding.kind() != ZoneLinter.Kind.WHOLE) {
                 nameServers.warning(

@@ -1,6 +1,5 @@
-package io.headgate.bench.proxy;
+package io.headgate.bench.load;
 
-import io.headgate.bench.load.LoadResult;
 import io.headgate.bench.process.BenchFailure;
 import java.io.IOException;
 import java.nio.file.Files;

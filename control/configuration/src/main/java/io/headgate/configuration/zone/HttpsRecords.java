@@ -1,4 +1,4 @@
-package io.headgate.configuration.read;
+package io.headgate.configuration.zone;
 
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.ListenerConfig;
@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
  * Generates the HTTPS records (RFC 9460) that announce HTTP/3 for the names that DNS steers. They have no address
  * hints, with which clients would bypass steering and drains. Immutable.
  */
-final class HttpsRecords {
+public final class HttpsRecords {
     private static final int HTTPS_PORT = 443;
     private static final int MAX_NAME_OCTETS = 255;
 
     /** The listeners with HTTP/3 that serve each steered name. */
     private final Map<DnsName, List<ListenerConfig.Http>> listenersByName = new HashMap<>();
 
-    HttpsRecords(List<ListenerConfig> listeners, List<HostConfig> hosts) {
+    public HttpsRecords(List<ListenerConfig> listeners, List<HostConfig> hosts) {
         for (ListenerConfig listener : listeners) {
             if (!(listener instanceof ListenerConfig.Http http) || !http.http3()) {
                 continue;
@@ -42,7 +42,7 @@ final class HttpsRecords {
     }
 
     /** Returns a record for each of these names and each listener with HTTP/3 that serves it. */
-    List<ResourceRecord> of(List<SteeredHost> names) {
+    public List<ResourceRecord> of(List<SteeredHost> names) {
         List<ResourceRecord> records = new ArrayList<>();
         for (SteeredHost host : names) {
             for (ListenerConfig.Http listener : listenersByName.getOrDefault(host.name(), List.of())) {

@@ -1,4 +1,4 @@
-package io.headgate.importer.haproxy;
+package io.headgate.importer.haproxy.otel;
 
 import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.YamlNode;
@@ -15,8 +15,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Translates the YAML files of HAProxy's OpenTelemetry filters. The first exporter counts. Confined to one import. */
-final class OtelPipeline {
-    static final String ONLY_TRACES = "Headgate exports only traces. Scrape its metrics, and collect its access log.";
+public final class OtelPipeline {
+    public static final String ONLY_TRACES =
+            "Headgate exports only traces. Scrape its metrics, and collect its access log.";
 
     private static final Pattern TUNING = Pattern.compile(
             "thread_name|cpu_id|debug|timeout|max_\\w+|background_thread_wait_for|json_bytes_mapping|use_json_name");
@@ -77,14 +78,14 @@ final class OtelPipeline {
     private List<String> exported = List.of();
 
     /** @param directory where relative file names start */
-    OtelPipeline(Ledger ledger, Path directory, OutputTracing output) {
+    public OtelPipeline(Ledger ledger, Path directory, OutputTracing output) {
         this.ledger = ledger;
         this.directory = directory;
         this.output = output;
     }
 
     /** Translates one context of a file's signals, and returns its sampler if Headgate can export its spans. */
-    Optional<TraceSampling> read(Path file, String text, String context, Ledger.Entry source) {
+    public Optional<TraceSampling> read(Path file, String text, String context, Ledger.Entry source) {
         var problems = new ProblemCollector();
         YamlNode node = YamlReader.read(file.toString(), text, problems);
         if (node == null || problems.refused()) {

@@ -1,0 +1,5 @@
+/** The names, generated records and warnings of a configured DNS zone. */
+@NullMarked
+package io.headgate.configuration.zone;
+
+import org.jspecify.annotations.NullMarked;
