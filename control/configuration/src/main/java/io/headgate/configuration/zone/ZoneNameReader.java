@@ -15,7 +15,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record ZoneNameReader(DnsName apex) {
 
-    /** @throws IllegalArgumentException if it is none */
+    /**
+     * Parses a name that is absolute or relative to the apex.
+     *
+     * @throws IllegalArgumentException if the text is not a name
+     */
     public DnsName parse(String text) {
         return text.indexOf('.') < 0 ? DnsName.parse(text, apex) : DnsName.parse(text);
     }

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 public final class ZoneWarnings {
     private final SequencedMap<Zone, Consumer<List<Finding>>> authors = new LinkedHashMap<>();
 
-    /** @param author knows where the zone's records are written, and warns there of what is found */
+    /** Adds a zone. {@code author} gets its findings, and reports them where its records are written. */
     public void add(Zone zone, Consumer<List<Finding>> author) {
         authors.put(zone, author);
     }
