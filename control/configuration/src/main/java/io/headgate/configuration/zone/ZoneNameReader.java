@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public record ZoneNameReader(DnsName apex) {
 
     /**
-     * Parses a name that is absolute or relative to the apex.
+     * Parses a name. A single label is relative to the apex.
      *
      * @throws IllegalArgumentException if the text is not a name
      */
