@@ -71,6 +71,10 @@ record DebianPackage(ReleaseInputs release, String maintainer) {
                 new TreeSet<>(SystemLibraries.packages(SystemLibraries.of(binaries, release.scratch())));
         others.remove("libc6");
         others.add("adduser");
+        // On arm64, quiche needs a newer glibc than all others. Only a listener with HTTP/3 loads it.
+        List<Path> essential = binaries.stream()
+                .filter(binary -> !binary.getFileName().toString().contains("quiche"))
+                .toList();
         return """
                 Package: headgate
                 Version: %s
@@ -91,7 +95,7 @@ record DebianPackage(ReleaseInputs release, String maintainer) {
                         release.architecture(),
                         maintainer,
                         installedKib(files),
-                        SystemLibraries.glibc(binaries),
+                        SystemLibraries.glibc(essential),
                         String.join(", ", others));
     }
 

@@ -1,5 +1,5 @@
 /**
- * The path of one HTTP request through the proxy, the same for HTTP/1.1 and HTTP/2.
+ * The path of one HTTP request through the proxy, the same for all versions of HTTP.
  *
  * <p>A {@code Downstream} is the client's side, an HTTP/1 connection or an HTTP/2 stream; an {@code UpstreamStream} is
  * the endpoint's. Between them, on one event loop:

@@ -11,6 +11,7 @@
  *
  * <p>A {@code QuicConnection} holds back its output until the end of the loop's iteration, so that the responses of
  * several streams share packets. {@code PacketSender} then sends those of all connections in one system call.
+ * The codec never sees a client's address, only the aliases of {@code ConnectionPaths}.
  *
  * <h2>A handshake</h2>
  *
