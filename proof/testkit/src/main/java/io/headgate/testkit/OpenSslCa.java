@@ -19,22 +19,29 @@ public record OpenSslCa(Path directory, String name) {
     /** The extension of a certificate that may issue others. */
     public static final String CA = "basicConstraints=critical,CA:true";
 
+    private static final String P_256 = "ec -pkeyopt ec_paramgen_curve:P-256";
+
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMddHHmmss'Z'").withZone(ZoneOffset.UTC);
 
     /** Creates a self-signed certificate. Extensions have the syntax of {@code -addext}. */
     public static OpenSslCa selfSigned(Path directory, String name, String... extensions) {
-        return new OpenSslCa(directory, name).create(List.of(), extensions);
+        return new OpenSslCa(directory, name).create(P_256, List.of(), extensions);
     }
 
     public OpenSslCa issue(String subject, String... extensions) {
-        return new OpenSslCa(directory, subject)
-                .create(List.of("-CA", certificate().toString(), "-CAkey", key().toString()), extensions);
+        return issueWithKey(P_256, subject, extensions);
     }
 
-    private OpenSslCa create(List<String> signer, String... extensions) {
+    /** Issues a certificate for another type of key, which has the syntax of {@code -newkey}. */
+    public OpenSslCa issueWithKey(String keyType, String subject, String... extensions) {
+        return new OpenSslCa(directory, subject)
+                .create(keyType, List.of("-CA", certificate().toString(), "-CAkey", key().toString()), extensions);
+    }
+
+    private OpenSslCa create(String keyType, List<String> signer, String... extensions) {
         Counterparts.require("openssl");
-        List<String> command = words("req -x509 -config /dev/null -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc"
+        List<String> command = words("req -x509 -config /dev/null -newkey " + keyType + " -noenc"
                 + " -days 10 -subj /CN=%1$s -set_serial 0x%2$s -keyout %1$s.key -out %1$s.pem"
                         .formatted(name, serial()));
         command.addAll(signer);

@@ -55,6 +55,8 @@ class Http3ClientsTest {
               mtls.test:
                 tls: { client-auth: { ca: ca.pem } }
                 routes: [{ respond: { body: { template: "${client-certificate.subject}" } } }]
+              edwards.test:
+                routes: [{ respond: { body: edwards } }]
               managed.test:
                 tls: local
                 routes: [{ respond: { body: managed } }]
@@ -108,6 +110,11 @@ class Http3ClientsTest {
     @Test
     void curlDownloadsAndUploads() throws Exception {
         transferWithCurl(node.port);
+    }
+
+    @Test
+    void aCertificateMayHaveAnEd25519Key() throws Exception {
+        assertThat(curl("https://edwards.test/")).isEqualTo("edwards");
     }
 
     @Test

@@ -53,6 +53,7 @@ final class Http3Node implements AutoCloseable {
         this.directory = directory;
         ca = OpenSslCa.selfSigned(directory, "ca", OpenSslCa.CA, "keyUsage=keyCertSign");
         identity = ca.issue("server", "subjectAltName=DNS:" + HOST + ",DNS:mtls.test");
+        ca.issueWithKey("ed25519", "edwards", "subjectAltName=DNS:edwards.test");
         Files.write(directory.resolve("content"), ContentBackend.CONTENT);
         configure(PLAIN_HOSTS);
     }
@@ -71,7 +72,7 @@ final class Http3Node implements AutoCloseable {
                     bind: "127.0.0.1:%d"
                     protocol: https
                     http3: true
-                    certificates: [{ cert: server.pem, key: server.key }]
+                    certificates: [{ cert: server.pem, key: server.key }, { cert: edwards.pem, key: edwards.key }]
                     timeouts: { head: %s }
                   retry:
                     bind: "127.0.0.1:%d"

@@ -12,6 +12,7 @@ import java.lang.invoke.MethodHandles;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Map;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
@@ -35,12 +36,19 @@ final class QuicContexts {
                 .trustManager(new RecordingTrust(clientAuth))
                 .applicationProtocols(PROTOCOL)
                 .earlyData(false)
-                .option(BoringSSLContextOption.GROUPS, groups.toArray(String[]::new));
+                .option(BoringSSLContextOption.GROUPS, groups.toArray(String[]::new))
+                .option(BoringSSLContextOption.SERVER_KEY_TYPES, keyTypes(key));
         if (clientAuth != null) {
             builder.clientAuth(clientAuth.id().isRequired() ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL);
         }
         setSessionIdContext(builder, new SessionScope(/* isQuic= */ true, key, parameters, clientAuth));
         return builder.build();
+    }
+
+    /** Netty picks a key by the authentication methods of TLS 1.2, and would never ask for one of Ed25519. */
+    private static Map<String, String> keyTypes(CertifiedKey key) {
+        String type = key.privateKey().getAlgorithm();
+        return Map.of("RSA", type, "ECDHE_RSA", type, "ECDHE_ECDSA", type);
     }
 
     /** A ticket contains this value. Netty's default differs in each process, and its QUIC builder has no setter. */
