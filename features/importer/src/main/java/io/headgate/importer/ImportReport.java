@@ -60,13 +60,14 @@ public final class ImportReport {
 
     /** Returns the places of all findings of a group but the first, such as {@code (also at a.conf:7, 9)}. */
     static String repetitions(List<Finding> group) {
-        if (group.size() == 1) {
+        List<SourceLine> others =
+                group.stream().map(Finding::at).distinct().skip(1).toList();
+        if (others.isEmpty()) {
             return "";
         }
         List<String> places = new ArrayList<>();
         String file = null;
-        for (Finding finding : group.subList(1, group.size())) {
-            SourceLine at = finding.at();
+        for (SourceLine at : others) {
             places.add(at.file().equals(file) ? String.valueOf(at.line()) : at.toString());
             file = at.file();
         }
