@@ -439,6 +439,24 @@ final class HttpVersionsTest {
     }
 
     @Test
+    void aClientThatStopsReadingIsLoggedAsStalled() throws Exception {
+        ScriptedEndpoint endless = endpoint((self, wire) -> {
+            self.receive(wire);
+            wire.send("HTTP/1.1 200 OK\r\n\r\n");
+            for (byte[] block = new byte[BLOCK_BYTES]; proceed.getCount() > 0; ) {
+                wire.send(block, 0, block.length);
+            }
+        });
+        StreamClient client = connect(https(endless.address()).listenerTimeouts(LONG, LONG, SHORT.dividedBy(4)));
+        var line = new CompletableFuture<String>();
+        proxy.proxy().logTo(lines -> line.complete(new String(lines, ISO_8859_1)));
+
+        client.open().reading(false).headers(/* end= */ true, StreamClient.head("GET", "/"));
+
+        assertThat(line.get(20, TimeUnit.SECONDS)).contains("client-stalled");
+    }
+
+    @Test
     void aBodyThatStopsCausesA408() throws IOException {
         StreamClient client = connect(https(echoingHeads().address()).listenerTimeouts(LONG, LONG, SHORT));
 

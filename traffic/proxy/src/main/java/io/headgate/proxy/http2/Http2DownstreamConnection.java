@@ -89,6 +89,7 @@ public final class Http2DownstreamConnection implements Http2Connection.Role, Pr
                 start();
             } else {
                 listener.stats().bodyTimeouts++;
+                abortCause = "client-stalled";
                 connection.close();
             }
         }
@@ -115,7 +116,7 @@ public final class Http2DownstreamConnection implements Http2Connection.Role, Pr
     private Ending ending = Ending.NO;
     private boolean blockOpen;
     private boolean stalled;
-    private boolean disconnected;
+    private String abortCause = "client-gone";
 
     public Http2DownstreamConnection(ProxyWorker worker, HttpWorkerListener listener, DownstreamConnection client) {
         this.worker = worker;
@@ -165,9 +166,9 @@ public final class Http2DownstreamConnection implements Http2Connection.Role, Pr
         return concurrencyLimiter;
     }
 
-    /** Whether the end of a drain has closed the connection. */
-    boolean disconnected() {
-        return disconnected;
+    /** Returns the access log's reason for a request that ends with the connection or by a reset. */
+    String abortCause() {
+        return abortCause;
     }
 
     /** Returns whether a drain has sent GOAWAY to the client. */
@@ -423,7 +424,7 @@ public final class Http2DownstreamConnection implements Http2Connection.Role, Pr
 
     @Override
     public void disconnect() {
-        disconnected = true;
+        abortCause = "drain";
         connection.channel().close();
     }
 }

@@ -50,6 +50,8 @@ public final class Http2DownstreamStream extends Http2Stream implements Downstre
     /** Whether the timer enforces the write timeout rather than the request body timeout. */
     private boolean watchesSending;
 
+    private boolean hasStalled;
+
     private boolean progressed;
 
     Http2DownstreamStream(Http2DownstreamConnection parent, int id) {
@@ -145,7 +147,7 @@ public final class Http2DownstreamStream extends Http2Stream implements Downstre
         if (exchange.active() && !responseStarted && reason != Http2AbortReason.CONNECTION) {
             parent.concurrencyLimiter().abandoned(startNanos, System.nanoTime());
         }
-        String cause = parent.disconnected() ? "drain" : "client-gone";
+        String cause = hasStalled ? "client-stalled" : parent.abortCause();
         exchange.cancel(reason == Http2AbortReason.MALFORMED ? "malformed-stream" : cause, 0);
         exchange.removeTimer();
     }
@@ -358,6 +360,7 @@ public final class Http2DownstreamStream extends Http2Stream implements Downstre
                 return;
             }
             parent.listener().stats().bodyTimeouts++;
+            hasStalled = true;
             connection.reset(this, Http2Constants.CANCEL, Http2AbortReason.RESET);
         } else if (!responseStarted) {
             parent.listener().stats().bodyTimeouts++;

@@ -661,7 +661,7 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Downstre
             armTimer();
         } else if (isTimingWrites) {
             listener.stats().bodyTimeouts++;
-            fail(Http3ErrorCode.H3_REQUEST_CANCELLED, "client-gone");
+            fail(Http3ErrorCode.H3_REQUEST_CANCELLED, "client-stalled");
         } else if (response == Response.SENT) {
             close();
         } else {
