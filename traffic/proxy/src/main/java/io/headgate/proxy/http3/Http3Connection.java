@@ -15,9 +15,9 @@ import io.headgate.proxy.worker.OpenRequestVisitor;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelInitializer;
 import io.netty.handler.codec.http3.DefaultHttp3GoAwayFrame;
 import io.netty.handler.codec.http3.DefaultHttp3SettingsFrame;
 import io.netty.handler.codec.http3.DefaultHttp3UnknownFrame;
@@ -154,23 +154,17 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
                 .maxFieldSectionSize(maxSectionBytes)
                 .qpackMaxTableCapacity(0)
                 .qpackBlockedStreams(0);
-        var requests = new ChannelInitializer<QuicStreamChannel>() {
-            @Override
-            protected void initChannel(QuicStreamChannel channel) {
-                channel.pipeline().addLast(new Http3Stream(Http3Connection.this, channel));
-            }
-        };
         transport
                 .channel()
                 .pipeline()
                 .addLast(
                         new Http3ServerConnectionHandler(
-                                requests,
+                                new Passthrough(),
                                 /* inboundControlStreamHandler= */ new ControlErrors(),
                                 /* unknownInboundStreamHandlerFactory= */ null,
                                 new DefaultHttp3SettingsFrame(settings),
                                 /* disableQpackDynamicTable= */ true),
-                        new ControlStreams());
+                        new IncomingStreams());
         worker.opened(this);
         // The head timeout covers the wait for the first request.
         worker.wheel().arm(idleTimer, System.nanoTime() + listener.headTimeoutNanos());
@@ -322,14 +316,20 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
         }
     }
 
-    /** Charges the client's unidirectional streams, and each read of them. An ordinary client sends almost nothing. */
-    private final class ControlStreams extends ChannelInboundHandlerAdapter {
+    /** Netty requires a shared handler for request streams. An initializer would add and remove itself for each. */
+    @ChannelHandler.Sharable
+    private static final class Passthrough extends ChannelInboundHandlerAdapter {}
+
+    /** Serves the client's request streams, and charges each read of its others, on which little should arrive. */
+    private final class IncomingStreams extends ChannelInboundHandlerAdapter {
         /** The bytes that cost as much as one frame without a purpose. */
         private static final int BYTES_PER_CHARGE = 16;
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
-            if (message instanceof QuicStreamChannel stream && stream.type() == QuicStreamType.UNIDIRECTIONAL) {
+            if (message instanceof QuicStreamChannel stream && stream.type() == QuicStreamType.BIDIRECTIONAL) {
+                stream.pipeline().addLast("request", new Http3Stream(Http3Connection.this, stream));
+            } else if (message instanceof QuicStreamChannel stream) {
                 stream.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
                     @Override
                     public void channelRead(ChannelHandlerContext own, Object data) {

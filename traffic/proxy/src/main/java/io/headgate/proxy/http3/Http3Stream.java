@@ -118,7 +118,7 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Downstre
         worker = parent.worker;
         listener = parent.listener;
         exchange = new Exchange(worker, this);
-        channel.pipeline().addFirst(new RawInput());
+        channel.pipeline().addFirst("raw", new RawInput());
         output = new Http3Output(parent.transport, channel.pipeline().firstContext(), this);
     }
 

@@ -3,7 +3,6 @@ package io.headgate.proxy.quic;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.AbstractChannel;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -98,12 +97,6 @@ final class QuicCodec extends AbstractChannel {
                     @Override
                     protected void initChannel(QuicChannel channel) {
                         opening().connection().attach(channel);
-                    }
-                })
-                .streamHandler(new ChannelInitializer<>() {
-                    @Override
-                    protected void initChannel(Channel stream) {
-                        // The application has added its handlers by now.
                     }
                 })
                 .build();
