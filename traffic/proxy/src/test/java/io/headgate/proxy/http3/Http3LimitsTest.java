@@ -66,9 +66,7 @@ final class Http3LimitsTest extends Http3TestBase {
 
         configuration.http3(1);
 
-        // quiche's client would keep the limit of a session that it resumes.
-        RawHttp3Connection later = connect(new RawHttp3Connection.Options()
-                .tls(RawHttp3Connection.tlsBuilder().build()));
+        RawHttp3Connection later = connect();
         await("credit for a stream", () -> later.streamsLeft() > 0);
         assertThat(later.streamsLeft()).isEqualTo(1);
         List<ClientStream> streams =

@@ -67,7 +67,10 @@ public final class RawHttp3Connection implements StreamClient {
     /** The settings of a connection; each has a default. */
     public static final class Options {
         private @Nullable String serverName = HOST;
-        private QuicSslContext tls = DEFAULT_TLS;
+
+        /** Not shared, because quiche's client would keep the stream limit of a session that it resumes. */
+        private QuicSslContext tls = tlsBuilder().build();
+
         private Duration idleTimeout = Duration.ofSeconds(30);
         private int streamWindowBytes = 256 << 10;
 
@@ -103,8 +106,6 @@ public final class RawHttp3Connection implements StreamClient {
         }
     }
 
-    private static final QuicSslContext DEFAULT_TLS = tlsBuilder().build();
-
     private final Channel socket;
     private final QuicChannel connection;
     private final List<Long> goAways = new CopyOnWriteArrayList<>();
@@ -131,8 +132,9 @@ public final class RawHttp3Connection implements StreamClient {
             Channel socket = new Bootstrap()
                     .group(LOOP)
                     .channel(NioDatagramChannel.class)
-                    .handler(
-                            new QuicClientCodecBuilder().sslContext(DEFAULT_TLS).build())
+                    .handler(new QuicClientCodecBuilder()
+                            .sslContext(tlsBuilder().build())
+                            .build())
                     .bind(InetAddress.getLoopbackAddress(), 0)
                     .syncUninterruptibly()
                     .channel();
