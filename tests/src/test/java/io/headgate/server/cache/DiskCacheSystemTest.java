@@ -171,8 +171,13 @@ class DiskCacheSystemTest {
             fill();
             client.send(request(1).DELETE().build(), HttpResponse.BodyHandlers.discarding());
 
-            handOverUnderLoad(node);
-            assertThat(getAll()).as(node.said()).containsExactly(1);
+            List<Integer> refetched = handOverUnderLoad(node);
+            // A response that the old process stores too late for the disk removes the file that it replaces.
+            assertThat(getAll())
+                    .as(node.said())
+                    .contains(1)
+                    .hasSizeLessThanOrEqualTo(1 + CLIENTS)
+                    .allMatch(page -> page == 1 || refetched.contains(page));
             fill();
             assertThat(node.said()).doesNotContain("The cache directory");
 
@@ -191,8 +196,11 @@ class DiskCacheSystemTest {
         Files.write(file, content);
     }
 
-    /** The load leaves out the first two pages. While it drains, the old process forwards what is on disk only. */
-    private void handOverUnderLoad(NodeProcess node) throws Exception {
+    /**
+     * Returns the pages that were fetched meanwhile: while it drains, the old process forwards what is on disk only.
+     * The load leaves out the first two pages.
+     */
+    private List<Integer> handOverUnderLoad(NodeProcess node) throws Exception {
         var isDone = new AtomicBoolean();
         var drained = new AtomicInteger();
         try (ExecutorService threads = Executors.newFixedThreadPool(CLIENTS)) {
@@ -221,6 +229,8 @@ class DiskCacheSystemTest {
         node.awaitEndOfThoseBefore();
         // Each client may also have had a request in flight when the old process left.
         assertThat(fetched).as(node.said()).hasSizeLessThanOrEqualTo(drained.get() + CLIENTS);
+        List<Integer> pages = List.copyOf(fetched);
         fetched.clear();
+        return pages;
     }
 }
