@@ -156,8 +156,8 @@ final class Http3Node implements AutoCloseable {
     /** Starts curl, which connects to a loopback port whatever the URL, and does not fall back to TCP. */
     ClientProgram curl(int to, String... arguments) throws IOException {
         return client(
-                "curl-http3 -q -sS --connect-timeout 20 --http3-only --noproxy * --cacert ca.pem --connect-to ::127.0.0.1:"
-                        + to,
+                "curl-http3 -q -sS --connect-timeout 20 --http3-only --noproxy * --cacert ca.pem"
+                        + " --connect-to ::127.0.0.1:" + to,
                 arguments);
     }
 
