@@ -177,6 +177,31 @@ class DiskTierTest {
     }
 
     @Test
+    void aDeferredWriteHoldsAPurgedBodyUntilItIsDueOrFlushed() {
+        String body = "x".repeat(DiskLimits.LARGE_BODY_BYTES - 1);
+        for (boolean isFlushed : List.of(false, true)) {
+            var log = new PurgeLog();
+            try (var disk = SteppedTier.indexed(directory.resolve("flushed-" + isFlushed), log)) {
+                disk.save("a", body + "1");
+                disk.settle().save("a", body + "2");
+                disk.settle();
+                log.add(new Purge.All());
+                disk.maintain();
+                disk.advance(Duration.ofNanos(DiskLimits.REWRITE_NANOS));
+                assertThat(disk.settle().memory.usedBytes()).isEqualTo(66 << 10);
+
+                if (isFlushed) {
+                    disk.await(disk.tier::saveForHandover);
+                } else {
+                    disk.maintain();
+                }
+                assertThat(disk.memory.usedBytes()).isZero();
+                assertThat(disk.tier.stats().writes()).isEqualTo(1);
+            }
+        }
+    }
+
+    @Test
     void theSizeIsBoundedInBlocksAndASmallerBoundEvicts() throws IOException {
         try (var disk = SteppedTier.indexed(directory, purges)) {
             disk.tier.resize(20 * BLOCK);

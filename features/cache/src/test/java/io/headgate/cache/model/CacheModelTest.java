@@ -108,7 +108,7 @@ class CacheModelTest {
 
                 model.throwFirstViolation();
                 checkSituations(model, testbed, hasDisk);
-                checkEmptyAfterPurge(testbed, backgroundFetches);
+                checkEmptyAfterPurge(testbed, disk, backgroundFetches);
             }
             Await.until(
                     () -> "no leak, but: " + leaks.find(), () -> leaks.find().isEmpty());
@@ -215,11 +215,17 @@ class CacheModelTest {
         assertThat(diskHits > 0).as("whether there are disk hits").isEqualTo(hasDisk);
     }
 
-    private static void checkEmptyAfterPurge(CacheTestbed testbed, int backgroundFetches) throws Exception {
+    private static void checkEmptyAfterPurge(CacheTestbed testbed, @Nullable DiskTier disk, int backgroundFetches)
+            throws Exception {
         ResponseCache cache = testbed.cache;
         Await.until(() -> "an empty cache, but: " + cache.stats(), () -> {
             testbed.purges.add(new Purge.All());
             cache.maintain();
+            if (disk != null) {
+                // A deferred write holds its body for up to ten seconds. This ends the wait, and leaves the tier open.
+                disk.saveForHandover();
+                disk.cancelHandover();
+            }
             CacheStats stats = cache.stats();
             return stats.memoryBytes() == 0 && stats.entries() == 0 && stats.fills() == 0;
         });
