@@ -133,7 +133,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             components.add(new CertificateComponent(context, dns::publishChallenges));
             components.add(
                     new QuicKeyComponent(proxy, context.data().resolve("quic").resolve(context.stateName() + ".key")));
-            components.add(new SessionTicketComponent(context));
+            components.add(new SessionTicketComponent(context, InstantSource.system()));
             components.add(new AuthComponent(context));
             var quotas = components.add(new QuotaComponent(context));
             var limits = components.add(new RateLimitComponent(context, quotas.admin()));

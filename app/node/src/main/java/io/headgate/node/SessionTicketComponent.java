@@ -1,5 +1,6 @@
 package io.headgate.node;
 
+import io.headgate.base.task.SupervisedTask;
 import io.headgate.component.NodeComponent;
 import io.headgate.component.NodeContext;
 import io.headgate.component.StatusRows;
@@ -13,6 +14,7 @@ import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.route.Listener;
 import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.proxy.route.TcpListener;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +25,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionTicketComponent implements NodeComponent {
     private static final String HANDOVER_NAME = "tickets";
+    private static final Duration DRAIN_INTERVAL = Duration.ofMillis(500);
 
     private final NodeContext context;
+    private final InstantSource clock;
+
+    /** Rotates the keys during a drain, which can last for hours, and in which the node calls no {@link #maintain}. */
+    private final SupervisedTask drainRotation;
 
     /** Null until a configuration has had TLS, or the previous process has passed its keys. */
     private volatile @Nullable TicketKeyService service;
@@ -34,8 +41,13 @@ final class SessionTicketComponent implements NodeComponent {
     /** Guarded by this. */
     private boolean isLeaving;
 
-    SessionTicketComponent(NodeContext context) {
+    SessionTicketComponent(NodeContext context, InstantSource clock) {
         this.context = context;
+        this.clock = clock;
+        drainRotation = context.tasks().task("ticket-rotation", () -> {
+            maintain();
+            return DRAIN_INTERVAL;
+        });
     }
 
     private TicketKeyService open() {
@@ -43,7 +55,7 @@ final class SessionTicketComponent implements NodeComponent {
         if (opened == null) {
             StoreAddress store = context.store();
             opened = new TicketKeyService(
-                    InstantSource.system(),
+                    clock,
                     context.proxy().sessionTickets()::use,
                     store == null ? null : new TicketKeyService.Fleet(context.name(), store, context.tasks()));
             service = opened;
@@ -101,11 +113,14 @@ final class SessionTicketComponent implements NodeComponent {
         return keys != null && hasTls ? Map.of(HANDOVER_NAME, keys.encode()) : Map.of();
     }
 
-    /** A process that drains no longer rotates, so it must not lead. */
+    /** A process that drains is about to exit, so it must not lead. Its keys still expire. */
     @Override
     public synchronized void beginDrain() {
         isLeaving = true;
         maintain();
+        if (service != null) {
+            drainRotation.wake();
+        }
     }
 
     @Override
@@ -115,6 +130,7 @@ final class SessionTicketComponent implements NodeComponent {
 
     @Override
     public void close() {
+        drainRotation.close();
         TicketKeyService keys = service;
         if (keys != null) {
             keys.close();
