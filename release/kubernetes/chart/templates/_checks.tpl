@@ -118,3 +118,51 @@ because extraArgs can supply an option that a value requires.
   {{- $_ := set $users $port (printf "ports.%s" $key) }}
 {{- end }}
 {{- end }}
+
+{{/*
+Fails if a client-side patch would add, change or remove one of the two ports for HTTPS. Such a patch identifies ports
+by their number alone, and damages the one for TCP. A second Service for UDP would get another address.
+
+Templates cannot see the options of an upgrade, but by default it uses the method of the last one.
+*/}}
+{{- define "headgate.checkPortPatch" -}}
+{{- $service := and .Release.IsUpgrade (lookup "v1" "Service" .Release.Namespace "headgate") }}
+{{- if $service }}
+  {{- $installed := dict }}
+  {{- range $service.spec.ports }}
+    {{- $_ := set $installed .name . }}
+  {{- end }}
+  {{- $changed := "" }}
+  {{- if ne (hasKey $installed "http3") (not (empty .Values.ingress.http3)) }}
+    {{- $changed = "ingress.http3" }}
+  {{- else if .Values.ingress.http3 }}
+    {{- $nodePort := get .Values.service.nodePorts "https" }}
+    {{- if and $nodePort (ne (int $nodePort) (int $installed.http3.nodePort)) }}
+      {{- $changed = "service.nodePorts.https" }}
+    {{- end }}
+    {{- with lookup "apps/v1" (.Values.kind | default "Deployment") .Release.Namespace "headgate" }}
+      {{- range (first .spec.template.spec.containers).ports }}
+        {{- if ne (toString .name) "http3" }}
+        {{- else if ne (int .containerPort) (int $.Values.ports.https) }}
+          {{- $changed = "ports.https" }}
+        {{- else if ne (int .hostPort) (int (get ($.Values.hostPorts | default dict) "https")) }}
+          {{- $changed = "hostPorts.https" }}
+        {{- end }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+
+  {{- $operations := list }}
+  {{- range $service.metadata.managedFields }}
+    {{- if eq .manager "helm" }}
+      {{- $operations = append $operations .operation }}
+    {{- end }}
+  {{- end }}
+  {{- $isHelm3 := hasPrefix "v3." .Capabilities.HelmVersion.Version }}
+  {{- if and $changed (or $isHelm3 (has "Update" $operations)) }}
+    {{- fail (cat $changed
+      "cannot be changed by a client-side patch, which confuses the TCP and UDP ports for HTTPS."
+      "First run `helm upgrade --reuse-values --server-side=true` with Helm 4 and without this change.") }}
+  {{- end }}
+{{- end }}
+{{- end }}

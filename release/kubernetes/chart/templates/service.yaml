@@ -1,3 +1,4 @@
+{{- include "headgate.checkPortPatch" . -}}
 apiVersion: v1
 kind: Service
 metadata:
