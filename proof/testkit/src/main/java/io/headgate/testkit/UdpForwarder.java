@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * A NAT gateway on loopback between QUIC clients and a server. It can lose packets and change its clients' outer
@@ -48,6 +49,7 @@ public final class UdpForwarder implements AutoCloseable {
     private int lostPackets;
     private int retryPackets;
     private Runnable beforeFirstRetry = () -> {};
+    private Consumer<ByteBuffer> observer = _ -> {};
     private int replies;
     private int largestReply;
     private boolean dropsReplies;
@@ -126,6 +128,11 @@ public final class UdpForwarder implements AutoCloseable {
         beforeFirstRetry = action;
     }
 
+    /** Passes each packet that is forwarded to the server to {@code next}. Its buffer is valid during the call. */
+    public synchronized void observeClients(Consumer<ByteBuffer> next) {
+        observer = next;
+    }
+
     /** Drops the clients' packets at these positions, of which the first is 0. */
     public synchronized void loseFromClients(Set<Integer> positions) {
         lostPositions = Set.copyOf(positions);
@@ -197,6 +204,7 @@ public final class UdpForwarder implements AutoCloseable {
                 if (!outerByClient.containsKey(sender)) {
                     outerByClient.put(sender, connect(sender));
                 }
+                observer.accept(packet.asReadOnlyBuffer());
                 outerByClient.get(sender).write(packet);
             }
         } catch (PortUnreachableException _) {

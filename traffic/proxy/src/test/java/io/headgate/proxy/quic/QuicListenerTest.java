@@ -21,6 +21,8 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AutoClose;
@@ -202,6 +204,37 @@ final class QuicListenerTest {
             assertThat(proxy.listenerStats().open()).isEqualTo(2);
 
             assertServesANewConnection();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void allWorkersTogetherHoldAtMost256UnvalidatedHandshakes() throws Exception {
+        Duration never = Duration.ofMinutes(10);
+        proxy.serve(configuration.maxConnections(10_000).listenerTimeouts(never, never, never));
+        List<DatagramSocket> silent = new ArrayList<>();
+        try {
+            for (int sent = 1; sent <= 260; sent++) {
+                // The kernel picks a worker's socket by the client's port.
+                silent.add(new DatagramSocket(0, InetAddress.getLoopbackAddress()));
+                byte[] initial = RawHttp3Connection.firstDatagram();
+                silent.getLast().send(new DatagramPacket(initial, initial.length, quicAddress(proxy)));
+                // More packets at once could overflow a socket's buffer.
+                if (sent % 20 == 0) {
+                    long expected = sent;
+                    await(sent + " handshakes", () -> {
+                        ListenerStats stats = proxy.listenerStats();
+                        return stats.http3Connections + stats.quicRetries == expected;
+                    });
+                }
+            }
+            assertThat(proxy.listenerStats().open()).isEqualTo(256);
+            assertThat(proxy.listenerStats().quicRetries).isEqualTo(4);
+
+            assertServesANewConnection();
+            assertThat(proxy.listenerStats().quicRetries).isGreaterThan(4);
+        } finally {
+            silent.forEach(DatagramSocket::close);
         }
     }
 
