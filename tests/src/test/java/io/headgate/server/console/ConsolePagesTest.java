@@ -135,6 +135,12 @@ class ConsolePagesTest {
     }
 
     @Test
+    void aNodeWithSealingKeysShowsThatItHasTheTicketKeyOfItsFleet() throws Exception {
+        assertThat(admin.await("node?name=" + node.name(), "the fleet's").text())
+                .contains("Session ticket key the fleet's rotated ");
+    }
+
+    @Test
     void theRolloutPageListsTheBackendCanaries() throws Exception {
         fleet.apply("""
             hosts:
