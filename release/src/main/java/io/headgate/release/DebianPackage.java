@@ -64,6 +64,13 @@ record DebianPackage(ReleaseInputs release, String maintainer) {
         pack(control, files, to);
     }
 
+    /** Omits quiche, which on arm64 needs a newer glibc than all others. Only a listener with HTTP/3 loads it. */
+    static String requiredGlibc(List<Path> binaries) throws IOException {
+        return SystemLibraries.glibc(binaries.stream()
+                .filter(binary -> !binary.getFileName().toString().contains("quiche"))
+                .toList());
+    }
+
     private String control(PackageTree files) throws IOException, InterruptedException {
         // Those of the linked Java, and the native libraries.
         List<Path> binaries = SystemLibraries.binaries(release.scratch());
@@ -71,10 +78,6 @@ record DebianPackage(ReleaseInputs release, String maintainer) {
                 new TreeSet<>(SystemLibraries.packages(SystemLibraries.of(binaries, release.scratch())));
         others.remove("libc6");
         others.add("adduser");
-        // On arm64, quiche needs a newer glibc than all others. Only a listener with HTTP/3 loads it.
-        List<Path> essential = binaries.stream()
-                .filter(binary -> !binary.getFileName().toString().contains("quiche"))
-                .toList();
         return """
                 Package: headgate
                 Version: %s
@@ -95,7 +98,7 @@ record DebianPackage(ReleaseInputs release, String maintainer) {
                         release.architecture(),
                         maintainer,
                         installedKib(files),
-                        SystemLibraries.glibc(essential),
+                        requiredGlibc(binaries),
                         String.join(", ", others));
     }
 

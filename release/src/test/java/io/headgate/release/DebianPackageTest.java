@@ -101,6 +101,18 @@ final class DebianPackageTest {
     }
 
     @Test
+    void quicheDoesNotRaiseTheRequiredGlibc() throws IOException {
+        Path directory = Files.createDirectory(folder.resolve("quiche-checkout"));
+        List<Path> binaries = List.of(
+                Files.writeString(directory.resolve("libjvm.so"), "GLIBC_2.2.5\0GLIBC_2.17\0"),
+                Files.writeString(directory.resolve("libnetty_tcnative_linux_aarch_64.so"), "GLIBC_2.25\0"),
+                Files.writeString(directory.resolve("libnetty_quiche42_linux_aarch_64.so"), "GLIBC_2.34\0"));
+
+        assertThat(SystemLibraries.glibc(binaries)).isEqualTo("2.34");
+        assertThat(DebianPackage.requiredGlibc(binaries)).isEqualTo("2.25");
+    }
+
+    @Test
     void aMaintainerWithoutAnAddressIsRejected() {
         for (String maintainer : List.of("Nobody", "<a@example.com>", "A\nEssential: yes <a@example.com>")) {
             var err = new StringWriter();
