@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
-import io.headgate.configuration.file.AllowedDirectories;
-import io.headgate.configuration.file.ExposurePolicy;
-import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.dns.wire.IpAddress;
 import io.headgate.fleet.config.ConfigRevision;
 import io.headgate.fleet.membership.LocalConfigCopy;
@@ -35,21 +32,13 @@ class OwnAddressesTest {
     @TempDir
     Path data;
 
-    private record Overrides(List<IpAddress> addresses) implements NodeOverrides {
-        @Override
-        public @Nullable AllowedDirectories files() {
-            return null;
-        }
-
-        @Override
-        public ExposurePolicy exposure() {
-            return ExposurePolicy.NOWHERE;
-        }
-
-        @Override
-        public Mapping over(Mapping shared) {
-            return shared;
-        }
+    private static NodeOverrides withAddresses(IpAddress... configured) {
+        return new NoOverrides() {
+            @Override
+            public List<IpAddress> addresses() {
+                return List.of(configured);
+            }
+        };
     }
 
     private List<String> reported(String bind, @Nullable InetSocketAddress gossip, IpAddress... configured) {
@@ -62,7 +51,7 @@ class OwnAddressesTest {
         });
         var traffic = new FleetTraffic(
                 node,
-                () -> new Overrides(List.of(configured)),
+                () -> withAddresses(configured),
                 data,
                 new EventLog(InstantSource.system()),
                 new TaskSupervisor());

@@ -3,41 +3,32 @@ package io.headgate.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.ConfigResult;
-import io.headgate.configuration.file.AllowedDirectories;
-import io.headgate.configuration.file.ExposurePolicy;
 import io.headgate.configuration.objects.ConfigObjects;
 import io.headgate.configuration.read.ConfigCache;
 import io.headgate.configuration.read.TopLevelReader.Scope;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
-import io.headgate.dns.wire.IpAddress;
 import io.headgate.fleet.config.ConfigRevision;
 import io.headgate.fleet.membership.LocalConfigCopy;
 import io.headgate.fleet.secrets.FleetSecrets;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class SharedConfigReaderTest {
     /** Supplies the whole configuration in place of the shared one. */
-    private record Overrides(InetSocketAddress gossip) implements NodeOverrides {
-        @Override
-        public @Nullable AllowedDirectories files() {
-            return null;
+    private static final class Overrides extends NoOverrides {
+        private final int gossipPort;
+
+        Overrides(int gossipPort) {
+            this.gossipPort = gossipPort;
         }
 
         @Override
-        public ExposurePolicy exposure() {
-            return ExposurePolicy.NOWHERE;
-        }
-
-        @Override
-        public List<IpAddress> addresses() {
-            return List.of();
+        public InetSocketAddress gossip() {
+            return new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), gossipPort);
         }
 
         @Override
@@ -50,7 +41,7 @@ final class SharedConfigReaderTest {
     }
 
     private static ConfigResult read(Path data, int gossipPort) {
-        var overrides = new Overrides(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), gossipPort));
+        var overrides = new Overrides(gossipPort);
         var copy = LocalConfigCopy.of(ConfigRevision.NONE, new TreeMap<>(), FleetSecrets.first(""));
         return new SharedConfigReader(() -> overrides, Scope.COMPLETE, data.resolve("node.yaml"), data)
                 .read(copy, _ -> {}, new ConfigCache());

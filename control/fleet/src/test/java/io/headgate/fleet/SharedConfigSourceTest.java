@@ -4,15 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.configuration.ConfigResult;
-import io.headgate.configuration.file.AllowedDirectories;
-import io.headgate.configuration.file.ExposurePolicy;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.EndpointConfig;
 import io.headgate.configuration.objects.ConfigFiles;
 import io.headgate.configuration.read.ConfigCache;
 import io.headgate.configuration.read.TopLevelReader.Scope;
-import io.headgate.configuration.yaml.YamlNode.Mapping;
-import io.headgate.dns.wire.IpAddress;
 import io.headgate.fleet.config.Candidate;
 import io.headgate.fleet.config.ConfigChange;
 import io.headgate.fleet.config.ConfigEditor;
@@ -269,27 +265,5 @@ class SharedConfigSourceTest {
                 tasks,
                 events,
                 () -> {});
-    }
-
-    private static final class NoOverrides implements NodeOverrides {
-        @Override
-        public @Nullable AllowedDirectories files() {
-            return null;
-        }
-
-        @Override
-        public ExposurePolicy exposure() {
-            return ExposurePolicy.NOWHERE;
-        }
-
-        @Override
-        public List<IpAddress> addresses() {
-            return List.of();
-        }
-
-        @Override
-        public Mapping over(Mapping shared) {
-            return shared;
-        }
     }
 }
