@@ -43,12 +43,19 @@ import java.util.function.LongConsumer;
 /**
  * Serves a client's HTTP/3 connection and creates a stream for each request. Confined to one event loop.
  *
- * <p>Draining follows RFC 9114, section 5.2. The first GOAWAY has the maximum stream ID. A second later, when the
+ * <p>Draining follows RFC 9114, section 5.2. The first GOAWAY has the maximum stream ID. Five seconds later, when the
  * requests that were in flight have arrived, another has the actual one. The connection closes when the client has
  * acknowledged every response, because closing discards what is unacknowledged.
  */
 public final class Http3Connection implements QuicApplication, ProxyWorker.Drainable {
-    private static final long FINAL_GOAWAY_DELAY_NANOS = 1_000_000_000L;
+    /**
+     * Far above a round trip: in a handover, packets pass through a process that has just started, and curl before 8.19
+     * does not repeat a rejected request.
+     */
+    private static final long FINAL_GOAWAY_DELAY_NANOS = 5_000_000_000L;
+
+    /** The interval at which a connection checks for a silent client after the final GOAWAY. */
+    private static final long CHECK_NANOS = 1_000_000_000L;
 
     /** A client that has unacknowledged responses and is silent for this long does not delay a drain any further. */
     private static final long SILENCE_NANOS = 5_000_000_000L;
@@ -412,7 +419,7 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
             close(Http3ErrorCode.H3_NO_ERROR);
             return;
         }
-        worker.wheel().arm(idleTimer, nowNanos + FINAL_GOAWAY_DELAY_NANOS);
+        worker.wheel().arm(idleTimer, nowNanos + CHECK_NANOS);
     }
 
     @Override

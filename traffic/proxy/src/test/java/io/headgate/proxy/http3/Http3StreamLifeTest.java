@@ -245,6 +245,20 @@ final class Http3StreamLifeTest extends Http3TestBase {
 
     @Test
     @Tag("exhaustive")
+    void aDrainServesARequestThatIsTwoSecondsLate() throws Exception {
+        RawHttp3Connection client = connect();
+        assertServes(client);
+        RawHttp3Connection clock = connect(new RawHttp3Connection.Options().idleTimeout(Duration.ofSeconds(2)));
+
+        proxy.proxy().beginDrain();
+        await("QUIC's idle timeout", () -> !clock.isOpen());
+
+        assertThat(client.goAways()).hasSize(1);
+        assertServes(client);
+    }
+
+    @Test
+    @Tag("exhaustive")
     void aDrainStopsAClientThatKeepsSendingAfterItsResponse() throws IOException {
         RawHttp3Connection client = connect();
         ClientStream stream = client.begin("POST", "/early").awaitComplete();
