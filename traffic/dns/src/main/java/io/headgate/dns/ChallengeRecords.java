@@ -1,5 +1,6 @@
 package io.headgate.dns;
 
+import static io.headgate.dns.zone.AnswerTemplateWriter.TTL_OFFSET;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.headgate.dns.wire.CompressionPointers;
@@ -35,7 +36,6 @@ final class ChallengeRecords {
     private static final int MAX_VALUE_OCTETS = 255;
 
     private static final short CLASS_IN = 1;
-    private static final int TTL_OFFSET = 6;
 
     /** A name that has challenge records, or is above one that has. */
     static final class Owner {

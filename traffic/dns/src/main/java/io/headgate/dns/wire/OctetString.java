@@ -18,7 +18,7 @@ public final class OctetString {
     }
 
     /** A copy of {@code count} octets from {@code from} on. */
-    static OctetString of(byte[] bytes, int from, int count) {
+    public static OctetString of(byte[] bytes, int from, int count) {
         return new OctetString(Arrays.copyOfRange(bytes, from, from + count));
     }
 
@@ -37,7 +37,7 @@ public final class OctetString {
         return bytes.clone();
     }
 
-    void appendTo(WireBuffer sink) {
+    public void appendTo(WireBuffer sink) {
         sink.bytes(bytes);
     }
 

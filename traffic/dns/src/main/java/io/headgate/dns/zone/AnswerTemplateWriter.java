@@ -4,7 +4,9 @@ import io.headgate.dns.wire.CompressionTable;
 import io.headgate.dns.wire.DnsName;
 import io.headgate.dns.wire.DnsRecordType;
 import io.headgate.dns.wire.LookupName;
+import io.headgate.dns.wire.OctetString;
 import io.headgate.dns.wire.RdataCodec;
+import io.headgate.dns.wire.RecordSet;
 import io.headgate.dns.wire.RecordData;
 import io.headgate.dns.wire.WireBuffer;
 import java.util.Arrays;
@@ -45,6 +47,9 @@ public final class AnswerTemplateWriter {
     /** Where a record's data begins when its owner is a pointer. */
     public static final int DATA_OFFSET = 12;
 
+    /** Where its TTL begins. */
+    public static final int TTL_OFFSET = 6;
+
     private static final int CLASS_IN = 1;
 
     private final byte[] lowerApex;
@@ -72,6 +77,20 @@ public final class AnswerTemplateWriter {
         var octets = new WireBuffer(32);
         RdataCodec.append(data, octets);
         own(ttlSeconds, data.code(), octets.array(), 0, octets.length());
+    }
+
+    /** Renders an RRset, without compression in its data. */
+    public static byte[] render(RecordSet set) {
+        var records = new WireBuffer(128);
+        for (OctetString data : set.data()) {
+            records.u16(OWNER);
+            records.u16(set.type());
+            records.u16(CLASS_IN);
+            records.u32(set.ttlSeconds());
+            records.u16(data.length());
+            data.appendTo(records);
+        }
+        return records.toByteArray();
     }
 
     /** As above, its data in {@code octets[from..to)} with whole names. */

@@ -224,7 +224,7 @@ public final class Zone {
         forEachNode(node -> {
             Presence presence = (flags(node) & OCCLUDED) == 0 ? presence(node) : Presence.ABSENT;
             if (presence != Presence.ABSENT) {
-                visitor.accept(DnsName.ofWire(arena, node + 1, node + 1 + nameOctets(node)), presence);
+                visitor.accept(name(node), presence);
             }
         });
     }
@@ -247,9 +247,48 @@ public final class Zone {
 
     /** Shows the node of every name as they stand in the arena: by the table, each would miss the processor's cache. */
     void forEachNode(IntConsumer visitor) {
-        for (int node = 1; node < negative; node = behindNode(node)) {
+        for (int node = firstNode(); node != NONE; node = nextNode(node)) {
             visitor.accept(node);
         }
+    }
+
+    public int firstNode() {
+        return 1;
+    }
+
+    /** Returns the next node in the arena, or {@link #NONE}. */
+    public int nextNode(int node) {
+        int next = behindNode(node);
+        return next < negative ? next : NONE;
+    }
+
+    /** Returns the name of a node. Not for the hot path. */
+    public DnsName name(int node) {
+        return DnsName.ofWire(arena, node + 1, node + 1 + nameOctets(node));
+    }
+
+    /** Returns the node of this zone that has the name of a node in another zone, or {@link #NONE}. */
+    public int counterpart(Zone other, int node, LookupName scratch) {
+        scratch.read(other.arena, node + 1, other.arena.length);
+        return node(scratch, 0);
+    }
+
+    /** Returns whether a template has the same records as one of another zone with the same apex. */
+    public boolean isSameTemplate(int template, Zone other, int others) {
+        return Arrays.equals(arena, template, behind(template), other.arena, others, other.behind(others));
+    }
+
+    /** Returns the longest TTL of any record or host. Visits the whole zone. */
+    public int maxTtlSeconds() {
+        int most = hosts.stream().mapToInt(SteeredHost::ttlSeconds).max().orElse(0);
+        for (int node = firstNode(); node != NONE; node = nextNode(node)) {
+            int template = firstTemplate(node);
+            for (int left = templateCount(node); left > 0; left--) {
+                most = Math.max(most, ttlSeconds(template));
+                template = nextTemplate(template);
+            }
+        }
+        return most;
     }
 
     private int behindNode(int node) {
@@ -267,7 +306,7 @@ public final class Zone {
     }
 
     /** The node of the apex. */
-    int apexNode() {
+    public int apexNode() {
         return apexNode;
     }
 
@@ -433,6 +472,24 @@ public final class Zone {
     public int firstTemplate(int node) {
         int at = templates(node);
         return arena[at] == 0 ? NONE : at + 1;
+    }
+
+    public int templateCount(int node) {
+        return arena[templates(node)] & 0xFF;
+    }
+
+    /** Returns the node's next template. It has a meaning only within the {@link #templateCount}. */
+    public int nextTemplate(int template) {
+        return behind(template);
+    }
+
+    /** Returns the record type of a template, or {@link #REFERRAL}. */
+    public int type(int template) {
+        return u16(template);
+    }
+
+    public int ttlSeconds(int template) {
+        return u32(body(template) + AnswerTemplateWriter.TTL_OFFSET);
     }
 
     /** The template of the SOA record with the time to live of negative answers (RFC 2308). */
