@@ -26,6 +26,12 @@ public final class MessageReader {
         return (message[at - 2] & 0xFF) << 8 | (message[at - 1] & 0xFF);
     }
 
+    public OctetString octets(int count) throws MalformedMessageException {
+        require(count, length);
+        at += count;
+        return OctetString.of(message, at - count, count);
+    }
+
     public DnsName name() throws MalformedMessageException {
         var name = new WireBuffer(32);
         appendName(name, length);

@@ -12,6 +12,7 @@ package io.headgate.dns.wire;
 public final class QueryParser {
     public static final int HEADER_OCTETS = 12;
     public static final int TYPE_OPT = 41;
+    public static final int TYPE_TSIG = 250;
     public static final int OPTION_NAME_SERVER = 3;
     public static final int OPTION_CLIENT_SUBNET = 8;
     public static final int OPTION_COOKIE = 10;
