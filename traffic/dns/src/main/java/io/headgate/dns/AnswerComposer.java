@@ -1,5 +1,7 @@
 package io.headgate.dns;
 
+import io.headgate.dns.dnssec.PendingResponse;
+import io.headgate.dns.dnssec.SignedZone;
 import io.headgate.dns.steering.ClientAddress;
 import io.headgate.dns.steering.NetworkKey;
 import io.headgate.dns.steering.PrefixTable;
@@ -9,6 +11,7 @@ import io.headgate.dns.steering.SiteStates;
 import io.headgate.dns.wire.CompressionPointers;
 import io.headgate.dns.wire.DnsName;
 import io.headgate.dns.wire.DnsRecordType;
+import io.headgate.dns.wire.DnssecTypes;
 import io.headgate.dns.wire.LookupName;
 import io.headgate.dns.wire.QueryParser;
 import io.headgate.dns.zone.AnswerTemplateWriter;
@@ -32,6 +35,12 @@ final class AnswerComposer {
     /** In place of an offset in the message: the answer is complete. */
     private static final int END = -1;
 
+    /**
+     * No alias is followed in a signed response of this size, so that compression pointers reach all names. A resolver
+     * follows the rest itself.
+     */
+    private static final int MAX_SIGNED_CHAIN_OCTETS = 4_096;
+
     private static final int TYPE_DS = 43;
     private static final int TYPE_ANY = 255;
 
@@ -53,10 +62,7 @@ final class AnswerComposer {
     private long random;
 
     // Where it is written.
-    private byte[] out = new byte[0];
-    private int message;
-    private int at;
-    private int limit;
+    private final ResponseSections response = new ResponseSections();
     private int apexAt;
 
     // What has been written.
@@ -77,6 +83,20 @@ final class AnswerComposer {
     private final @Nullable RecentQueries recent;
 
     private long nowNanos;
+    private long nowEpochSecond;
+    private long serial;
+
+    /** Null until a signed zone is queried. */
+    private @Nullable DnssecWriter dnssecWriter;
+
+    /** Null unless the query's zone is signed. */
+    private @Nullable DnssecWriter dnssec;
+
+    /** The challenges at or below the name that is being answered, or null. */
+    private ChallengeRecords.@Nullable Owner challenges;
+
+    /** The name of a delegation. */
+    private final LookupName cutName = new LookupName();
 
     AnswerComposer(@Nullable RecentQueries recent) {
         this.recent = recent;
@@ -84,8 +104,15 @@ final class AnswerComposer {
     }
 
     /** Says what will be answered; one call for each message. */
-    void begin(DnsSnapshot snapshot, QueryParser query, ClientAddress client, long random, long nowNanos) {
+    void begin(
+            DnsSnapshot snapshot,
+            QueryParser query,
+            ClientAddress client,
+            long random,
+            long nowNanos,
+            long epochSecond) {
         this.nowNanos = nowNanos;
+        nowEpochSecond = epochSecond;
         this.snapshot = snapshot;
         this.query = query;
         this.client = client;
@@ -102,10 +129,7 @@ final class AnswerComposer {
      * @return where they end
      */
     int compose(int slot, byte[] out, int message, int from, int limit) {
-        this.out = out;
-        this.message = message;
-        this.limit = limit;
-        at = from;
+        response.begin(out, message, from, limit);
         answers = 0;
         authorities = 0;
         additionals = 0;
@@ -114,14 +138,34 @@ final class AnswerComposer {
         outcome = QueryOutcome.ANSWER;
         scope = 0;
         dnames = 0;
+        ZoneOverlays overlays = snapshot().overlays();
+        serial = overlays.serial(slot);
+        SignedZone signed = overlays.signed(slot);
+        dnssec = signed != null && signed.keys().isAvailable() ? beginSigned(signed, overlays) : null;
         follow(snapshot(), query(), slot);
-        if (outcome == QueryOutcome.TRUNCATED) {
-            at = from;
-            answers = 0;
-            authorities = 0;
-            additionals = 0;
+        if (!response.isTruncated()) {
+            return response.at;
         }
-        return at;
+        outcome = QueryOutcome.TRUNCATED;
+        answers = 0;
+        authorities = 0;
+        additionals = 0;
+        dnssec = null;
+        return from;
+    }
+
+    private DnssecWriter beginSigned(SignedZone signed, ZoneOverlays overlays) {
+        if (dnssecWriter == null) {
+            dnssecWriter = new DnssecWriter(response);
+        }
+        dnssecWriter.begin(signed, overlays.cache(), query().dnssecOk(), nowEpochSecond);
+        return dnssecWriter;
+    }
+
+    /** Returns the composed response, with {@code length} octets by now, if it lacks signatures; otherwise null. */
+    @Nullable
+    PendingResponse pending(int length) {
+        return dnssec == null ? null : dnssec.pending(length);
     }
 
     /** Goes from the name asked for along its aliases to what there is to say. */
@@ -132,14 +176,17 @@ final class AnswerComposer {
         int ownerAt = QueryParser.HEADER_OCTETS;
         node = zone.find(name);
         int found = node;
-        ChallengeRecords challenges = snapshot.challenges();
+        ChallengeRecords allChallenges = snapshot.overlays().challenges();
         for (int aliases = 0; ; aliases++) {
-            if (challenges != null && answerChallenge(challenges.find(name), zone, found, name, ownerAt)) {
+            challenges = allChallenges == null ? null : allChallenges.find(name);
+            if (dnssec != null) {
+                dnssec.answering(name, found, challenges == null && (aliases == 0 || dnames > 0));
+            }
+            if (challenges != null && answerChallenge(challenges, zone, found, name, ownerAt)) {
                 return;
             }
             if (found == Zone.NONE) {
-                rcode = NAME_ERROR;
-                negative(zone, QueryOutcome.NAME_ERROR);
+                negative(zone, QueryOutcome.NAME_ERROR, found, name, ownerAt);
                 return;
             }
             if (recent != null) {
@@ -159,7 +206,7 @@ final class AnswerComposer {
             } else if ((flags & Zone.HOST) != 0 && answerHost(snapshot, slot, found, name, ownerAt)) {
                 return;
             } else if ((flags & Zone.ALIAS) == 0 || asksForAlias()) {
-                data(zone, found, ownerAt);
+                data(zone, found, name, ownerAt);
                 return;
             } else {
                 targetAt = alias(zone, found, ownerAt, target);
@@ -167,6 +214,7 @@ final class AnswerComposer {
             if (targetAt == END
                     || asksForAlias()
                     || aliases == Zone.MAX_ALIASES - 1
+                    || (dnssec != null && response.at - response.message > MAX_SIGNED_CHAIN_OCTETS)
                     || !zone.contains(target)
                     || hasComeRound(query.name, aliases)) {
                 return;
@@ -182,18 +230,14 @@ final class AnswerComposer {
     }
 
     /** Answers for a name at or above a DNS-01 challenge. Returns false if the zone's own answer applies. */
-    private boolean answerChallenge(
-            ChallengeRecords.@Nullable Owner owner, Zone zone, int found, LookupName name, int ownerAt) {
-        if (owner == null) {
-            return false;
-        }
+    private boolean answerChallenge(ChallengeRecords.Owner owner, Zone zone, int found, LookupName name, int ownerAt) {
         if (owner.count() > 0 && query().type() == DnsRecordType.TXT.code()) {
             appendChallenge(owner, zone, zone.has(name) ? found : Zone.NONE, ownerAt);
             return true;
         }
         // A resolver that has cached a wildcard's CNAME for this name would follow it in search of the TXT records.
         if (found == Zone.NONE || (owner.count() > 0 && (zone.flags(found) & Zone.ALIAS) != 0)) {
-            negative(zone, QueryOutcome.NO_DATA);
+            negative(zone, QueryOutcome.NO_DATA, found, name, ownerAt);
             return true;
         }
         return false;
@@ -201,35 +245,29 @@ final class AnswerComposer {
 
     /** Appends the TXT records of the name's own node, if it has one, and those of the challenges. */
     private void appendChallenge(ChallengeRecords.Owner owner, Zone zone, int own, int ownerAt) {
-        int from = at;
+        int from = response.at;
         int template = own == Zone.NONE ? Zone.NONE : zone.template(own, DnsRecordType.TXT.code());
-        if (template != Zone.NONE) {
-            if (!append(zone, template, ownerAt)) {
-                return;
-            }
+        if (template != Zone.NONE && append(zone, template, ownerAt)) {
             answers += zone.records(template);
         }
-        if (owner.octets() > limit - at) {
-            outcome = QueryOutcome.TRUNCATED;
-            return;
+        if (owner.write(response, from, ownerAt)) {
+            answers += owner.count() + (dnssec == null ? 0 : dnssec.signChallenges(from, own));
         }
-        owner.write(out, from, at, ownerAt);
-        at += owner.octets();
-        answers += owner.count();
     }
 
+    /** Returns whether an alias has the queried type itself. */
     private boolean asksForAlias() {
-        return query().type() == DnsRecordType.CNAME.code() || query().type() == TYPE_ANY;
+        int type = query().type();
+        return type == DnsRecordType.CNAME.code() || type == TYPE_ANY || (type == DnssecTypes.NSEC && dnssec != null);
     }
 
     /** Appends a node's CNAME record. Returns where its target is in the message, or {@link #END}. */
     private int alias(Zone zone, int found, int ownerAt, LookupName target) {
         int template = zone.firstTemplate(found);
-        int targetAt = at - message + AnswerTemplateWriter.DATA_OFFSET;
-        if (!append(zone, template, ownerAt)) {
+        int targetAt = response.at - response.message + AnswerTemplateWriter.DATA_OFFSET;
+        if (!answer(zone, template, ownerAt)) {
             return END;
         }
-        answers++;
         zone.readTarget(template, target);
         return targetAt;
     }
@@ -241,6 +279,8 @@ final class AnswerComposer {
      * @param nameAt where the name is in the message, possibly compressed
      */
     private int redirect(Zone zone, int found, LookupName name, int nameAt, LookupName target) {
+        byte[] out = response.out;
+        int message = response.message;
         int prefixOctets = name.length() - zone.nameOctets(found);
         int suffixAt = CompressionPointers.resolve(out, message, nameAt);
         for (int copied = 0; copied < prefixOctets; ) {
@@ -257,27 +297,25 @@ final class AnswerComposer {
             rcode = NAME_TOO_LONG;
             return END;
         }
+        int at = response.at;
         int data = at + AnswerTemplateWriter.DATA_OFFSET;
         int dataOctets = prefixOctets + 2;
-        if (dataOctets > limit - data) {
-            outcome = QueryOutcome.TRUNCATED;
+        if (!response.reserve(AnswerTemplateWriter.DATA_OFFSET + dataOctets)) {
             return END;
         }
         // Class and time to live are those of the DNAME record.
         System.arraycopy(out, dname, out, at, AnswerTemplateWriter.DATA_OFFSET);
         CompressionPointers.set(out, at, nameAt);
         out[at + 3] = (byte) DnsRecordType.CNAME.code();
-        out[data - 2] = (byte) (dataOctets >>> 8);
-        out[data - 1] = (byte) dataOctets;
+        response.setU16(data - 2, dataOctets);
         System.arraycopy(prefix, 0, out, data, prefixOctets);
         CompressionPointers.set(out, data + prefixOctets, dname - message + AnswerTemplateWriter.DATA_OFFSET);
-        at = data + dataOctets;
         answers++;
         return data - message;
     }
 
     /**
-     * Appends a node's DNAME record unless the answer has it already. Returns where the record is in {@link #out}, or
+     * Appends a node's DNAME record unless the answer has it already. Returns where the record is in the output, or
      * {@link #END}.
      */
     private int appendDname(Zone zone, int found, int ownerAt) {
@@ -286,11 +324,12 @@ final class AnswerComposer {
                 return dnameRecords[i];
             }
         }
-        int record = at;
-        if (!append(zone, zone.template(found, DnsRecordType.DNAME.code()), ownerAt)) {
+        int record = response.at;
+        int template = zone.template(found, DnsRecordType.DNAME.code());
+        if (!append(zone, template, ownerAt)) {
             return END;
         }
-        answers++;
+        answers += 1 + (dnssec == null ? 0 : dnssec.signOwnTemplate(record, template));
         dnameNodes[dnames] = found;
         dnameRecords[dnames++] = record;
         return record;
@@ -306,14 +345,27 @@ final class AnswerComposer {
         return known;
     }
 
-    private void data(Zone zone, int found, int ownerAt) {
+    private void data(Zone zone, int found, LookupName name, int ownerAt) {
         int type = query().type();
         int template = type == TYPE_ANY ? zone.firstTemplate(found) : zone.template(found, type);
-        if (template == Zone.NONE) {
-            negative(zone, QueryOutcome.NO_DATA);
-        } else if (append(zone, template, ownerAt)) {
-            answers += zone.records(template);
+        if (template != Zone.NONE) {
+            answer(zone, template, ownerAt);
+            return;
         }
+        int keys = dnssec != null && found == zone.apexNode() ? dnssec.appendKeys(type, ownerAt) : 0;
+        answers += keys;
+        if (keys == 0) {
+            negative(zone, QueryOutcome.NO_DATA, found, name, ownerAt);
+        }
+    }
+
+    /** Appends an RRset of the name to the answer section. Returns whether it fits. */
+    private boolean answer(Zone zone, int template, int ownerAt) {
+        int from = response.at;
+        if (append(zone, template, ownerAt)) {
+            answers += zone.records(template) + (dnssec == null ? 0 : dnssec.signTemplate(from, template));
+        }
+        return !response.isTruncated();
     }
 
     /** Answers for a host if the question is about addresses; any others of the name stand in the zone. */
@@ -336,7 +388,7 @@ final class AnswerComposer {
         SiteAnswers sites = host.answers(type);
         if (sites == null) {
             scope = 0; // whoever asks, and whatever is up
-            negative(zone, QueryOutcome.NO_DATA);
+            negative(zone, QueryOutcome.NO_DATA, found, name, ownerAt);
             return true;
         }
         if (sites.haveFailed()) {
@@ -346,17 +398,17 @@ final class AnswerComposer {
         }
         PrefixTable table = sites.table();
         int cell = sites.draw(table == null ? 0 : nearest(table, query(), client()), random);
-        int octets = sites.octets(cell);
-        if (octets > limit - at) {
-            outcome = QueryOutcome.TRUNCATED;
-        } else {
+        int from = response.at;
+        if (response.reserve(sites.octets(cell))) {
             int count = sites.records(cell);
-            sites.write(cell, random, out, at);
+            sites.write(cell, random, response.out, from);
             if (ownerAt != QueryParser.HEADER_OCTETS) {
-                CompressionPointers.setOwners(out, at, /* skip= */ 0, count, ownerAt);
+                CompressionPointers.setOwners(response.out, from, /* skip= */ 0, count, ownerAt);
             }
-            at += octets;
             answers += count;
+            answers += dnssec == null
+                    ? 0
+                    : dnssec.signAddresses(from, found, sites.cells().get(cell));
         }
         return true;
     }
@@ -411,51 +463,89 @@ final class AnswerComposer {
         return table.value4(interval);
     }
 
-    private void negative(Zone zone, QueryOutcome kind) {
+    /** With DO, a missing name looks like one without records, unless the client knows better (RFC 9824). */
+    private void negative(Zone zone, QueryOutcome kind, int found, LookupName name, int ownerAt) {
+        DnssecWriter proof = dnssec != null && dnssec.wantsSignatures() ? dnssec : null;
+        int type = query().type();
+        if (kind == QueryOutcome.NAME_ERROR && (proof == null || query().compactAnswersOk())) {
+            rcode = NAME_ERROR;
+        } else if (dnssec != null && type == DnssecTypes.NSEC) {
+            answers += dnssec.appendNsec(name, found, challenges, type, ownerAt);
+            return;
+        }
+        int from = response.at;
         if (append(zone, zone.negative(), apexAt)) {
             authorities++;
             outcome = kind;
+            if (proof != null) {
+                authorities += proof.signOwnTemplate(from, zone.negative());
+                authorities += proof.appendNsec(name, found, challenges, type, ownerAt);
+            }
         }
     }
 
     /** @param ofQuestion whether the delegation's name is an end of the question; else it has to be written */
     private void referral(Zone zone, int cut, boolean ofQuestion) {
         int template = zone.template(cut, Zone.REFERRAL);
+        int from = response.at;
+        int cutAt;
+        int servers = from;
         if (ofQuestion) {
             authoritative = false;
             outcome = QueryOutcome.REFERRAL;
-            int cutAt = apexAt + zone.apexOctets() - zone.nameOctets(cut);
+            cutAt = apexAt + zone.apexOctets() - zone.nameOctets(cut);
             if (!append(zone, template, cutAt)) {
                 return;
             }
         } else {
             int ownOctets = zone.nameOctets(cut) - zone.apexOctets() + (zone.isRoot() ? 1 : 2);
-            int octets = ownOctets + zone.bodyOctets(template) - 2;
-            if (octets > limit - at) {
-                outcome = QueryOutcome.TRUNCATED;
+            if (!response.reserve(ownOctets + zone.bodyOctets(template) - 2)) {
                 return;
             }
-            int behind = at + zone.copyNameBeforeApex(cut, out, at);
+            byte[] out = response.out;
+            int behind = from + zone.copyNameBeforeApex(cut, out, from);
             if (zone.isRoot()) {
                 out[behind] = 0;
             } else {
                 CompressionPointers.set(out, behind, apexAt);
             }
-            zone.write(template, out, message, at + ownOctets, /* skip= */ 2, at - message, apexAt);
-            at += octets;
+            cutAt = from - response.message;
+            zone.write(template, out, response.message, from + ownOctets, /* skip= */ 2, cutAt, apexAt);
+            servers += ownOctets - 2;
         }
         authorities += zone.records(template);
         additionals += zone.glue(template);
+        if (dnssec != null && dnssec.wantsSignatures()) {
+            int glue = servers;
+            for (int i = 0; i < zone.records(template); i++) {
+                glue = AnswerTemplateWriter.afterRecord(response.out, glue);
+            }
+            int glueOctets = response.setAside(glue);
+            authorities += secureDelegation(dnssec, zone, cut, cutAt);
+            response.restore(glue, glueOctets);
+        }
+    }
+
+    /** Appends a delegation's signed DS records, or the proof that it has none. Returns the number of records. */
+    private int secureDelegation(DnssecWriter writer, Zone zone, int cut, int cutAt) {
+        int from = response.at;
+        int template = zone.template(cut, TYPE_DS);
+        if (template == Zone.NONE) {
+            zone.readName(cut, cutName);
+            return writer.appendNsec(cutName, cut, /* challenges= */ null, TYPE_DS, cutAt);
+        }
+        return append(zone, template, cutAt) ? zone.records(template) + writer.signOwnTemplate(from, template) : 0;
     }
 
     private boolean append(Zone zone, int template, int ownerAt) {
-        int octets = zone.bodyOctets(template);
-        if (octets > limit - at) {
-            outcome = QueryOutcome.TRUNCATED;
+        int from = response.at;
+        if (!response.reserve(zone.bodyOctets(template))) {
             return false;
         }
-        zone.write(template, out, message, at, /* skip= */ 0, ownerAt, apexAt);
-        at += octets;
+        zone.write(template, response.out, response.message, from, /* skip= */ 0, ownerAt, apexAt);
+        if (serial != ZoneOverlays.NO_SERIAL && zone.type(template) == DnsRecordType.SOA.code()) {
+            response.setU32(response.at - DnssecWriter.SOA_NUMBERS_OCTETS, (int) serial);
+        }
         return true;
     }
 

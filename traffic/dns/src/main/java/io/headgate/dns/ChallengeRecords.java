@@ -3,7 +3,6 @@ package io.headgate.dns;
 import static io.headgate.dns.zone.AnswerTemplateWriter.TTL_OFFSET;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.headgate.dns.wire.CompressionPointers;
 import io.headgate.dns.wire.DnsName;
 import io.headgate.dns.wire.DnsRecordType;
 import io.headgate.dns.wire.LookupName;
@@ -72,24 +71,18 @@ final class ChallengeRecords {
             return count;
         }
 
-        int octets() {
-            return records.length;
-        }
-
         /**
-         * Appends the records to those of the zone in {@code out[from..at)}, which get the same TTL: the records of a
-         * set must not differ in it (RFC 2181, section 5.2).
+         * Appends the records to those of the zone from an index on, which get the same TTL: the records of a set must
+         * not differ in it (RFC 2181, section 5.2). Returns whether they fit.
          *
          * @param ownerAt the offset of the name in the message
          */
-        void write(byte[] out, int from, int at, int ownerAt) {
-            for (int record = from; record < at; ) {
-                System.arraycopy(records, TTL_OFFSET, out, record + TTL_OFFSET, Integer.BYTES);
-                int data = record + AnswerTemplateWriter.DATA_OFFSET;
-                record = data + ((out[data - 2] & 0xFF) << 8 | (out[data - 1] & 0xFF));
+        boolean write(ResponseSections response, int from, int ownerAt) {
+            for (int record = from; record < response.at; ) {
+                response.setU32(record + TTL_OFFSET, TTL_SECONDS);
+                record = AnswerTemplateWriter.afterRecord(response.out, record);
             }
-            System.arraycopy(records, 0, out, at, records.length);
-            CompressionPointers.setOwners(out, at, /* skip= */ 0, count, ownerAt);
+            return response.append(records, count, ownerAt);
         }
     }
 

@@ -1,7 +1,10 @@
 package io.headgate.dns;
 
+import io.headgate.dns.dnssec.PendingResponse;
+import io.headgate.dns.dnssec.SignedZone;
 import io.headgate.dns.steering.ClientAddress;
 import io.headgate.dns.wire.DnsRecordType;
+import io.headgate.dns.wire.DnssecTypes;
 import io.headgate.dns.wire.ExtendedDnsError;
 import io.headgate.dns.wire.OctetString;
 import io.headgate.dns.wire.QueryParser;
@@ -11,9 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Answers DNS queries: takes the octets of a query and writes those of the response. Sans-I/O; confined to one thread,
- * and allocation-free after construction.
+ * and allocation-free after construction unless a signature is missing.
  *
- * <p>{@link #begin} once for a batch of messages, then {@link #respondUdp} or {@link #respondTcp} for each.
+ * <p>{@link #begin} once for a batch of messages, then {@link #respondUdp} or {@link #respondTcp} for each. A
+ * response from a signed zone may be incomplete, so check {@link #pending} before sending it.
  */
 public final class DnsResponder {
     /** Room that a response over TCP needs, without the two octets of its length. */
@@ -35,6 +39,8 @@ public final class DnsResponder {
 
     private static final int FLAG_AUTHORITATIVE = 0x0400;
     private static final int FLAG_TRUNCATED = 0x0200;
+    private static final int DNSSEC_OK = 0x8000;
+    private static final int COMPACT_ANSWERS_OK = 0x4000;
 
     private final ResponderSettings settings;
     private final int maxUdpOctets;
@@ -61,6 +67,11 @@ public final class DnsResponder {
     private int flags;
     private long subject;
     private boolean validCookie;
+    private int ednsFlags;
+
+    /** Whether the response has the composer's records. */
+    private boolean isComposed;
+
     private @Nullable ExtendedDnsError error;
     private QueryOutcome outcome = QueryOutcome.DROPPED;
 
@@ -113,7 +124,7 @@ public final class DnsResponder {
      *
      * @param snapshot what to answer from
      * @param nowNanos monotonic, not earlier than in the call before; the rate limit counts by it
-     * @param nowEpochSecond the time of day, which cookies carry
+     * @param nowEpochSecond the time of day, which cookies carry and by which signatures age
      */
     public void begin(DnsSnapshot snapshot, long nowNanos, long nowEpochSecond) {
         this.snapshot = snapshot;
@@ -137,6 +148,7 @@ public final class DnsResponder {
         }
         if (!limiter.slips(random)) {
             outcome = QueryOutcome.LIMITED;
+            isComposed = false;
             return 0;
         }
         return truncate(client);
@@ -159,6 +171,20 @@ public final class DnsResponder {
         return outcome;
     }
 
+    /** Returns a copy of the last response if that lacks signatures, and must be completed to be sent; else null. */
+    public @Nullable PendingResponse pending() {
+        return isComposed ? composer.pending(at - message) : null;
+    }
+
+    /** Replaces a {@link #pending} response by SERVFAIL, and returns its length. */
+    public int rejectPending(ClientAddress client) {
+        flags &= ~FLAG_AUTHORITATIVE;
+        rcode = AnswerComposer.SERVER_FAILURE;
+        outcome = QueryOutcome.SERVER_FAILURE;
+        error = ExtendedDnsError.OVERLOADED;
+        return withoutRecords(client);
+    }
+
     private int respond(
             byte[] bytes,
             int from,
@@ -171,15 +197,17 @@ public final class DnsResponder {
         DnsSnapshot served = Objects.requireNonNull(snapshot, "begin comes first");
         Objects.checkFromToIndex(from, to, bytes.length);
         Objects.checkFromIndexSize(start, tcp ? TCP_OCTETS : maxUdpOctets, response.length);
+        isComposed = false;
+        outcome = QueryOutcome.DROPPED;
         QueryParser.Verdict verdict = query.read(bytes, from, to);
         if (verdict == QueryParser.Verdict.DROP) {
-            outcome = QueryOutcome.DROPPED;
             return 0;
         }
         in = bytes;
         out = response;
         message = start;
         flags = query.responseFlags();
+        ednsFlags = query.dnssecOk() ? DNSSEC_OK : 0;
         subject = 0;
         error = null;
         int question = query.questionOctets();
@@ -223,8 +251,9 @@ public final class DnsResponder {
             empty(RCODE_REFUSED, QueryOutcome.REFUSED);
         } else if (type == TYPE_AXFR || type == TYPE_IXFR || (ofClass != CLASS_IN && ofClass != CLASS_ANY)) {
             notSupported(RCODE_REFUSED, QueryOutcome.REFUSED);
-        } else {
-            composer.begin(served, query, client, random, nowNanos);
+        } else if (admit(served.overlays().signed(slot), type)) {
+            composer.begin(served, query, client, random, nowNanos, nowEpochSecond);
+            isComposed = true;
             at = composer.compose(slot, out, message, at, limit);
             outcome = composer.outcome();
             rcode = composer.rcode();
@@ -235,6 +264,27 @@ public final class DnsResponder {
             int hash = Objects.requireNonNull(zones.zone(slot)).apexHash();
             subject = (long) hash << 32 | (composer.node() & 0xFFFF_FFFFL);
         }
+    }
+
+    /** Returns whether the query is to be answered from the zone, and otherwise responds. Null: an unsigned zone. */
+    private boolean admit(@Nullable SignedZone signed, int type) {
+        if (signed == null) {
+            return true;
+        }
+        ednsFlags |= query.compactAnswersOk() ? COMPACT_ANSWERS_OK : 0;
+        if (type == DnssecTypes.NXNAME) {
+            error = ExtendedDnsError.INVALID_TYPE;
+            empty(RCODE_FORMAT_ERROR, QueryOutcome.FORMAT_ERROR);
+        } else if (type == DnssecTypes.RRSIG) {
+            // Signatures alone cannot be validated, and would need every RRset of the name to be signed.
+            notSupported(RCODE_REFUSED, QueryOutcome.REFUSED);
+        } else if (query.dnssecOk() && !signed.keys().isAvailable()) {
+            error = ExtendedDnsError.NO_KEYS;
+            empty(AnswerComposer.SERVER_FAILURE, QueryOutcome.SERVER_FAILURE);
+        } else {
+            return true;
+        }
+        return false;
     }
 
     private void notSupported(int code, QueryOutcome what) {
@@ -282,7 +332,7 @@ public final class DnsResponder {
         u16(at + 3, maxUdpOctets);
         out[at + 5] = (byte) (rcode >>> 4);
         out[at + 6] = 0;
-        u16(at + 7, query.dnssecOk() ? 0x8000 : 0);
+        u16(at + 7, ednsFlags);
         int lengthAt = at + 9;
         at += QueryParser.OPT_OCTETS;
         if (query.hasSubnet()) {
@@ -327,10 +377,15 @@ public final class DnsResponder {
 
     /** Leaves header, question and EDNS: with the cookie in it the client is not limited next time. */
     private int truncate(ClientAddress client) {
-        at = message + query.questionOctets();
         flags |= FLAG_TRUNCATED;
         outcome = QueryOutcome.SLIPPED;
         error = null;
+        return withoutRecords(client);
+    }
+
+    private int withoutRecords(ClientAddress client) {
+        at = message + query.questionOctets();
+        isComposed = false;
         writeHead(0, 0, 0);
         if (query.hasEdns()) {
             writeOpt(client);

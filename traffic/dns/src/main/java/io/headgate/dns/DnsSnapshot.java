@@ -1,19 +1,20 @@
 package io.headgate.dns;
 
+import io.headgate.dns.dnssec.ZoneKeys;
 import io.headgate.dns.steering.LiveMap;
 import io.headgate.dns.steering.SiteStates;
 import io.headgate.dns.steering.SteeredHost;
 import io.headgate.dns.wire.DnsName;
 import io.headgate.dns.zone.Zone;
 import io.headgate.dns.zone.ZoneSet;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * All data from which DNS queries are answered: the zones, their hosts' answers under the current {@link SiteStates},
- * and the records of ACME challenges. Immutable and read by any thread; a server keeps the newest in one volatile
- * field.
+ * the records of ACME challenges, and DNSSEC keys. Immutable except for the signatures that it caches, and read by any
+ * thread; a server keeps the newest in one volatile field.
  */
 public final class DnsSnapshot {
     private static final RenderedHost[] NO_HOSTS = new RenderedHost[0];
@@ -34,28 +35,22 @@ public final class DnsSnapshot {
      */
     private final RenderedHost[][][] hosts;
 
-    /** The TXT values of DNS-01 challenges, by the name that a CA queries. */
-    private final Map<DnsName, List<String>> challengeValues;
+    private final ZoneOverlays overlays;
 
-    /** Null while no challenge is in the zones. */
-    private final @Nullable ChallengeRecords challenges;
-
-    private DnsSnapshot(DnsSnapshot rendered, Map<DnsName, List<String>> challengeValues) {
+    private DnsSnapshot(DnsSnapshot rendered, ZoneOverlays overlays) {
         zones = rendered.zones;
         states = rendered.states;
         maps = rendered.maps;
         limits = rendered.limits;
         hosts = rendered.hosts;
-        this.challengeValues = Map.copyOf(challengeValues);
-        challenges = challengeValues.isEmpty() ? null : ChallengeRecords.of(challengeValues, zones);
+        this.overlays = overlays;
     }
 
-    private DnsSnapshot(ZoneSet zones, SiteStates states, Map<String, LiveMap> maps) {
+    private DnsSnapshot(ZoneSet zones, SiteStates states, Map<String, LiveMap> maps, ZoneOverlays overlays) {
         this.maps = Map.copyOf(maps);
         this.zones = zones;
         this.states = states;
-        challengeValues = Map.of();
-        challenges = null;
+        this.overlays = overlays.over(zones);
         limits = states.limits();
         hosts = new RenderedHost[limits.length + 1][][];
         for (int i = 0; i < hosts.length; i++) {
@@ -78,22 +73,22 @@ public final class DnsSnapshot {
 
     /** Renders the hosts' answers. */
     public static DnsSnapshot of(ZoneSet zones, SiteStates states) {
-        return new DnsSnapshot(zones, states, Map.of());
+        return new DnsSnapshot(zones, states, Map.of(), ZoneOverlays.none(zones));
     }
 
     /** The same zones when sites have gone up or down. Costs the rendering of the hosts, not of the zones. */
     public DnsSnapshot with(SiteStates changed) {
-        return changed.equals(states) ? this : new DnsSnapshot(zones, changed, maps).withChallenges(challengeValues);
+        return changed.equals(states) ? this : new DnsSnapshot(zones, changed, maps, overlays);
     }
 
     /** The same states with other zones. */
     public DnsSnapshot with(ZoneSet changed) {
-        return new DnsSnapshot(changed, states, maps).withChallenges(challengeValues);
+        return new DnsSnapshot(changed, states, maps, overlays);
     }
 
     /** Returns the same zones and states with other live maps, by name. Costs the rendering of the hosts. */
     public DnsSnapshot withMaps(Map<String, LiveMap> changed) {
-        return changed.equals(maps) ? this : new DnsSnapshot(zones, states, changed).withChallenges(challengeValues);
+        return changed.equals(maps) ? this : new DnsSnapshot(zones, states, changed, overlays);
     }
 
     /** Returns the argument of {@link #withMaps}. */
@@ -108,17 +103,45 @@ public final class DnsSnapshot {
      * @param values of at most 255 ASCII characters each, by the name that a CA queries
      */
     public DnsSnapshot withChallenges(Map<DnsName, List<String>> values) {
-        return values.equals(challengeValues) ? this : new DnsSnapshot(this, values);
+        return with(overlays.withChallenges(values));
     }
 
     /** Returns the argument of {@link #withChallenges}. */
     public Map<DnsName, List<String>> challengeValues() {
-        return challengeValues;
+        return overlays.challengeValues();
     }
 
-    @Nullable
-    ChallengeRecords challenges() {
-        return challenges;
+    /** Replaces the keys of the signed zones, by apex. Keeps the signatures that are still right, and makes none. */
+    public DnsSnapshot withKeys(Map<DnsName, ZoneKeys> keys) {
+        return with(overlays.withKeys(keys));
+    }
+
+    /** Returns the argument of {@link #withKeys}. */
+    public Map<DnsName, ZoneKeys> keys() {
+        return overlays.keys();
+    }
+
+    /** Replaces the serial numbers, {@code 0..2^32-1}, that zones have in place of their own, by apex. */
+    public DnsSnapshot withSerials(Map<DnsName, Long> serials) {
+        return with(overlays.withSerials(serials));
+    }
+
+    /** Returns the argument of {@link #withSerials}. */
+    public Map<DnsName, Long> serials() {
+        return overlays.serials();
+    }
+
+    /** Returns these zones and states with the live maps, challenges, keys and serial numbers of an earlier snapshot. */
+    public DnsSnapshot succeeding(DnsSnapshot earlier) {
+        return withMaps(earlier.maps).with(earlier.overlays.over(zones));
+    }
+
+    private DnsSnapshot with(ZoneOverlays changed) {
+        return changed.equals(overlays) ? this : new DnsSnapshot(this, changed);
+    }
+
+    ZoneOverlays overlays() {
+        return overlays;
     }
 
     /** What is served. */
@@ -134,6 +157,11 @@ public final class DnsSnapshot {
     /** Whether it matters to which thousandth of the clients one belongs. */
     boolean isDivided() {
         return limits.length > 0;
+    }
+
+    /** Returns a host as each group of clients is answered. */
+    List<RenderedHost> renderings(int slot, int index) {
+        return Arrays.stream(hosts).map(group -> group[slot][index]).toList();
     }
 
     /** A host as a thousandth of the clients is answered. */

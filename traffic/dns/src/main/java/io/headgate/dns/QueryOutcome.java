@@ -20,7 +20,7 @@ public enum QueryOutcome {
     NOT_IMPLEMENTED,
     /** A version of EDNS that is not known here. */
     BAD_VERSION,
-    /** None of a host's sites is up. */
+    /** None of a host's sites is up, or the response cannot be signed. */
     SERVER_FAILURE,
     /** Too large for UDP; the client has been told to ask over TCP. */
     TRUNCATED,

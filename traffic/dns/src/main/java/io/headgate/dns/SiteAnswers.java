@@ -183,6 +183,11 @@ final class SiteAnswers {
         return choices[value].draw(random);
     }
 
+    /** Returns the rendered records of each cell, which the caller must not change. */
+    List<byte[]> cells() {
+        return cells;
+    }
+
     /** Octets of a cell's records, more than 0. */
     int octets(int cell) {
         return cells.get(cell).length;

@@ -19,10 +19,12 @@ import io.headgate.dns.DnsSnapshot;
 import io.headgate.dns.RecentQueries;
 import io.headgate.dns.ResponderSettings;
 import io.headgate.dns.ResponseRateLimit;
+import io.headgate.dns.dnssec.ZoneKeys;
 import io.headgate.dns.server.DnsListenerStats;
 import io.headgate.dns.server.DnsServer;
 import io.headgate.dns.server.DnsServerSettings;
 import io.headgate.dns.server.DnsTransport;
+import io.headgate.dns.server.SigningStats;
 import io.headgate.dns.steering.LiveMap;
 import io.headgate.dns.steering.SiteStates;
 import io.headgate.dns.wire.DnsName;
@@ -105,6 +107,11 @@ public final class DnsNode implements NodeComponent {
 
     /** The TXT values of DNS-01 challenges, kept for a server that starts later. Guarded by this object's lock. */
     private Map<DnsName, List<String>> challenges = Map.of();
+
+    /** The keys of the signed zones, and the serial numbers of the transferred ones, kept likewise. */
+    private Map<DnsName, ZoneKeys> keys = Map.of();
+
+    private Map<DnsName, Long> serials = Map.of();
 
     /** The live maps, kept likewise. Guarded by this object's lock. */
     private Map<String, LiveMap> maps = Map.of();
@@ -459,11 +466,31 @@ public final class DnsNode implements NodeComponent {
         publishKept();
     }
 
+    /** Signs these zones, by apex, when it returns, and no others. Any thread. */
+    public synchronized void publishKeys(Map<DnsName, ZoneKeys> signed) {
+        keys = Map.copyOf(signed);
+        publishKept();
+    }
+
+    /** Serves these serial numbers, by apex, in place of the zones' own when it returns. Any thread. */
+    public synchronized void publishSerials(Map<DnsName, Long> numbers) {
+        serials = Map.copyOf(numbers);
+        publishKept();
+    }
+
+    /** Any thread. */
+    public SigningStats signingStats() {
+        Running serving = running;
+        return serving == null ? SigningStats.NONE : serving.server.signingStats();
+    }
+
     private synchronized void publishKept() {
         Running serving = running;
         if (serving != null) {
             serving.server.publishChallenges(challenges);
             serving.server.publishMaps(maps);
+            serving.server.publishKeys(keys);
+            serving.server.publishSerials(serials);
         }
     }
 

@@ -33,7 +33,8 @@ class ValidatorFixturesTest {
         run("dnssec-keygen -a 13 -f KSK example.test");
         run("dnssec-signzone -S -z -o example.test -f signed zone");
         run("dnssec-verify -z -o example.test signed");
-        String anchor = Files.readString(directory.resolve("dsset-example.test.")).strip();
+        String anchor =
+                Files.readString(directory.resolve("dsset-example.test.")).strip();
         String zone = Files.readString(directory.resolve("signed")).replace("192.0.2.2", "192.0.2.3");
         try (var server = PrimaryServer.start(Software.NSD, Access.NONE, Map.of("example.test.", zone), directory);
                 var unbound = UnboundResolver.builder()

@@ -52,9 +52,7 @@ public record ZoneKeys(
 
     /** Returns the keys that sign the records of a type. */
     public List<SigningKey> signers(int type) {
-        return type == DnssecTypes.DNSKEY || type == DnssecTypes.CDS || type == DnssecTypes.CDNSKEY
-                ? keySigners
-                : zoneSigners;
+        return DnssecTypes.isKeyType(type) ? keySigners : zoneSigners;
     }
 
     /** Returns the DNSKEY records of the apex, and its CDS and CDNSKEY records if it has any. */
@@ -65,7 +63,10 @@ public record ZoneKeys(
             add(sets, DnssecTypes.CDS, List.of(REMOVAL_CDS));
             add(sets, DnssecTypes.CDNSKEY, List.of(REMOVAL_CDNSKEY));
         } else {
-            add(sets, DnssecTypes.CDS, offered.stream().map(key -> key.ds(apex).data()).toList());
+            add(
+                    sets,
+                    DnssecTypes.CDS,
+                    offered.stream().map(key -> key.ds(apex).data()).toList());
             add(sets, DnssecTypes.CDNSKEY, offered.stream().map(DnsKey::data).toList());
         }
         return sets;

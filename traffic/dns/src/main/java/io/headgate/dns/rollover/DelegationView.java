@@ -62,8 +62,7 @@ public record DelegationView(
     public record Failure(String address, String message) {}
 
     /** The CDS record that requests the removal of all DS records (RFC 8078, section 4). */
-    static final DelegationSigner REMOVAL =
-            new DelegationSigner(0, 0, 0, OctetString.of(new byte[] {0}));
+    static final DelegationSigner REMOVAL = new DelegationSigner(0, 0, 0, OctetString.of(new byte[] {0}));
 
     public DelegationView {
         parents = List.copyOf(parents);

@@ -54,7 +54,8 @@ public record KeyRing(KeyState state, List<SigningKey> privateKeys) {
      * and its PKCS #8 form.
      */
     public byte[] secret() {
-        int octets = privateKeys.stream().mapToInt(key -> 4 + key.pkcs8().length).sum();
+        int octets =
+                privateKeys.stream().mapToInt(key -> 4 + key.pkcs8().length).sum();
         ByteBuffer out = ByteBuffer.allocate(1 + octets).put((byte) KeyState.FORMAT);
         for (SigningKey key : privateKeys) {
             byte[] pkcs8 = key.pkcs8();

@@ -16,6 +16,8 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +48,11 @@ final class BatchedUdpSocket implements EpollIoHandle {
     private @Nullable IoRegistration registration;
 
     private long turnEndNanos;
+
+    /** One until {@link #close}, and one for each {@link #laterReply} that is outstanding. The last closes the socket. */
+    private final AtomicInteger users = new AtomicInteger(1);
+
+    private boolean isClosed;
 
     private BatchedUdpSocket(DnsUdpWorker worker, DnsListenerStats stats, Socket socket) {
         this.worker = worker;
@@ -151,7 +158,7 @@ final class BatchedUdpSocket implements EpollIoHandle {
      */
     private int answerAndReceive(int received) {
         long nowNanos = System.nanoTime();
-        worker.answer(batch, received, nowNanos, stats);
+        worker.answer(this, batch, received, nowNanos, stats);
         stats.unsent += batch.send(socket.intValue());
         boolean gathers = gathering.pays(received, nowNanos);
         if (turnEndNanos - nowNanos <= 0) {
@@ -174,17 +181,39 @@ final class BatchedUdpSocket implements EpollIoHandle {
         return worker.hasOneSocket() && gathering.isSteady();
     }
 
+    /** Returns the function that responds to a datagram of the current batch. Call it once, on any thread. */
+    Consumer<byte @Nullable []> laterReply(int index) {
+        byte[] sender = batch.sender(index);
+        users.incrementAndGet();
+        return message -> {
+            try {
+                if (message != null && !DatagramBatch.sendTo(socket.intValue(), message, sender)) {
+                    stats.unsentLater.increment();
+                }
+            } finally {
+                release();
+            }
+        };
+    }
+
     @Override
     public void close() {
-        if (!socket.isOpen()) {
+        if (isClosed) {
             return;
         }
+        isClosed = true;
+        if (registration != null) {
+            worker.reads(-1);
+            registration.cancel();
+        }
+        release();
+    }
+
+    private void release() {
         try {
-            if (registration != null) {
-                worker.reads(-1);
-                registration.cancel();
+            if (users.decrementAndGet() == 0) {
+                socket.close();
             }
-            socket.close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

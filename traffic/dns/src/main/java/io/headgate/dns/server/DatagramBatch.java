@@ -209,6 +209,24 @@ final class DatagramBatch {
         replied++;
     }
 
+    /** Returns a copy of the address that a datagram came from, for {@link #sendTo}. */
+    byte[] sender(int index) {
+        int octets = queryHeaders.get(INT, (long) index * HEADER_OCTETS + NAME_OCTETS);
+        return addresses.asSlice((long) index * ADDRESS_OCTETS, octets).toArray(ValueLayout.JAVA_BYTE);
+    }
+
+    /** Sends one datagram outside a batch, from any thread. Returns whether the kernel has taken it. */
+    static boolean sendTo(int socket, byte[] message, byte[] address) {
+        try (Arena memory = Arena.ofConfined()) {
+            long octets = memory.allocateFrom(ValueLayout.JAVA_BYTE, message).address();
+            long to = memory.allocateFrom(ValueLayout.JAVA_BYTE, address).address();
+            return (long) SENDTO.invokeExact(socket, octets, (long) message.length, DO_NOT_WAIT, to, address.length)
+                    >= 0;
+        } catch (Throwable e) {
+            throw new IllegalStateException("sendto", e);
+        }
+    }
+
     /** Sends what was added. Returns how many datagrams the kernel did not take; they are gone. */
     int send(int socket) {
         int sent = 0;

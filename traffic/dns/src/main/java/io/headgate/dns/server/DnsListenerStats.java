@@ -1,6 +1,7 @@
 package io.headgate.dns.server;
 
 import io.headgate.dns.QueryOutcome;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * One worker's counters of DNS traffic on one listen address. Confined to that worker's event loop, which also adds
@@ -9,6 +10,10 @@ import io.headgate.dns.QueryOutcome;
 public final class DnsListenerStats {
     final QueryOutcomeCounts udp = new QueryOutcomeCounts();
     final QueryOutcomeCounts tcp = new QueryOutcomeCounts();
+
+    /** The responses that a signing thread could not send. Any thread counts them. */
+    final LongAdder unsentLater = new LongAdder();
+
     long receivedBytes;
     long sentBytes;
     long unsent;
@@ -24,7 +29,7 @@ public final class DnsListenerStats {
         tcp.addTo(total.tcp);
         total.receivedBytes += receivedBytes;
         total.sentBytes += sentBytes;
-        total.unsent += unsent;
+        total.unsent += unsent + unsentLater.sum();
         total.accepted += accepted;
         total.refused += refused;
         total.evicted += evicted;

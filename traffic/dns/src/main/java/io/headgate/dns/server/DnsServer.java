@@ -5,11 +5,11 @@ import io.headgate.dns.DnsResponder;
 import io.headgate.dns.DnsSnapshot;
 import io.headgate.dns.RecentQueries;
 import io.headgate.dns.ResponderSettings;
+import io.headgate.dns.dnssec.ZoneKeys;
 import io.headgate.dns.steering.LiveMap;
 import io.headgate.dns.steering.SiteStates;
 import io.headgate.dns.wire.DnsName;
 import io.headgate.dns.wire.OctetString;
-import io.headgate.dns.zone.ZoneSet;
 import io.headgate.handover.InheritedSockets;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -34,7 +34,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Each worker answers datagrams from sockets of its own, among which the kernel divides clients (SO_REUSEPORT);
  * where that does not exist, one worker has them all. One more loop has every TCP connection. Loops share nothing but
- * the snapshot and the accounts of the rate limit.
+ * the snapshot, the accounts of the rate limit, and the threads that make DNSSEC signatures.
  *
  * <p>Methods that change something are for one control thread at a time ({@code synchronized}); those that only look
  * are for any thread. None may be called from an event loop.
@@ -54,8 +54,8 @@ public final class DnsServer implements AutoCloseable {
     private final RecentQueries recent = new RecentQueries(System.nanoTime());
     private final OctetString secret;
 
-    /** Written under this object's lock, read by any thread. */
-    private volatile DnsSnapshot snapshot = DnsSnapshot.of(ZoneSet.of(List.of()), SiteStates.ALL_UP);
+    /** Changed under this object's lock. */
+    private final DnsAnswers answers;
 
     /** Guarded by this object's lock. */
     private final DnsSockets sockets;
@@ -85,21 +85,23 @@ public final class DnsServer implements AutoCloseable {
                 workers, new DefaultThreadFactory("headgate-dns-udp"), this.transport.ioHandlerFactory());
         tcpGroup = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory("headgate-dns-tcp"), NioIoHandler.newFactory());
+        // A flood of random names can take only half as many cores as the workers have.
+        answers = new DnsAnswers(Math.ceilDiv(workers, 2));
         var random = new SecureRandom();
         var key = new byte[DnsCookieSecrets.OCTETS];
         random.nextBytes(key);
         secret = OctetString.of(key);
         for (int i = 0; i < workers; i++) {
-            udpWorkers.add(new DnsUdpWorker(udpGroup.next(), this::snapshot, secret, recent, random.nextLong()));
+            udpWorkers.add(new DnsUdpWorker(udpGroup.next(), answers, secret, recent, random.nextLong()));
         }
-        tcpWorker = new DnsTcpWorker(tcpGroup.next(), this::snapshot, secret, recent, random.nextLong());
+        tcpWorker = new DnsTcpWorker(tcpGroup.next(), answers, secret, recent, random.nextLong());
         tcpWorker.start();
         sockets = new DnsSockets(udpWorkers, tcpWorker, sharesPorts());
     }
 
     /** What is answered from. */
     public DnsSnapshot snapshot() {
-        return snapshot;
+        return answers.snapshot();
     }
 
     /** Returns the times at which its names were last queried. */
@@ -109,17 +111,31 @@ public final class DnsServer implements AutoCloseable {
 
     /** Answers by other states of the sites, from the next batch of queries on. */
     public synchronized void publish(SiteStates states) {
-        snapshot = snapshot.with(states);
+        answers.publish(snapshot().with(states));
     }
 
     /** Serves these live maps from now on, also after the zones change. */
     public synchronized void publishMaps(Map<String, LiveMap> maps) {
-        snapshot = snapshot.withMaps(maps);
+        answers.publish(snapshot().withMaps(maps));
     }
 
     /** Serves these DNS-01 challenges from now on, also after the zones change: {@link DnsSnapshot#withChallenges}. */
     public synchronized void publishChallenges(Map<DnsName, List<String>> values) {
-        snapshot = snapshot.withChallenges(values);
+        answers.publish(snapshot().withChallenges(values));
+    }
+
+    /** Signs these zones from now on, also after the zones change: {@link DnsSnapshot#withKeys}. */
+    public synchronized void publishKeys(Map<DnsName, ZoneKeys> keys) {
+        answers.publish(snapshot().withKeys(keys));
+    }
+
+    /** Serves these serial numbers from now on, also after the zones change: {@link DnsSnapshot#withSerials}. */
+    public synchronized void publishSerials(Map<DnsName, Long> serials) {
+        answers.publish(snapshot().withSerials(serials));
+    }
+
+    public SigningStats signingStats() {
+        return answers.signingStats();
     }
 
     /**
@@ -188,8 +204,8 @@ public final class DnsServer implements AutoCloseable {
     }
 
     private synchronized void serve(
-            DnsServerSettings next, DnsSnapshot answers, Map<InetSocketAddress, DnsSockets.Listening> fresh) {
-        snapshot = answers.withMaps(snapshot.maps()).withChallenges(snapshot.challengeValues());
+            DnsServerSettings next, DnsSnapshot zones, Map<InetSocketAddress, DnsSockets.Listening> fresh) {
+        answers.publish(zones.succeeding(snapshot()));
         // Unchanged settings keep the accounts of the rate limit.
         if (!next.responder().equals(udpSettings)) {
             udpSettings = next.responder();
@@ -272,6 +288,7 @@ public final class DnsServer implements AutoCloseable {
     public synchronized void close() {
         listening.values().forEach(DnsSockets.Listening::close);
         listening = new LinkedHashMap<>();
+        answers.close();
         run(tcpWorker.loop(), tcpWorker::closeConnections);
         var _ = udpGroup.shutdownGracefully(0, 5, TimeUnit.SECONDS);
         tcpGroup.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly(10, TimeUnit.SECONDS);

@@ -9,7 +9,9 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +48,7 @@ final class DnsTcpConnection extends ChannelInboundHandlerAdapter {
         FOR_QUERY,
         /** The rest of a query; that a part of it comes does not prolong it. */
         FOR_REST,
-        /** Room for responses. */
+        /** Room for responses, or the signatures of one. */
         FOR_ROOM,
         /** The last octets to be sent, and then to be closed. */
         FOR_END
@@ -60,6 +62,11 @@ final class DnsTcpConnection extends ChannelInboundHandlerAdapter {
 
     /** Octets of {@link #held} beyond this connection's own. */
     private int shared;
+
+    /** Whether the next response is being signed. Later queries wait for it. */
+    private boolean isSigning;
+
+    private final Consumer<@Nullable ByteBuf> onSigned = this::onSigned;
 
     private boolean inputEnded;
     private Waiting waiting = Waiting.FOR_FIRST_QUERY;
@@ -160,16 +167,35 @@ final class DnsTcpConnection extends ChannelInboundHandlerAdapter {
         }
         boolean answered = false;
         ByteBuf all = held;
-        while (all != null && channel.isWritable() && holdsMessage(all)) {
-            ByteBuf response = worker.answer(channel, all, all.readUnsignedShort(), stats);
+        while (all != null && hasRoom() && holdsMessage(all)) {
+            ByteBuf response = worker.answer(channel, all, all.readUnsignedShort(), stats, onSigned);
             if (response == null) {
                 end();
                 return;
             }
             answered = true;
-            channel.write(response, channel.voidPromise());
+            isSigning = !response.isReadable();
+            if (!isSigning) {
+                channel.write(response, channel.voidPromise());
+            }
         }
         settle(answered);
+    }
+
+    private boolean hasRoom() {
+        return channel.isWritable() && !isSigning;
+    }
+
+    private void onSigned(@Nullable ByteBuf response) {
+        isSigning = false;
+        if (response == null || !channel.isActive()) {
+            ReferenceCountUtil.release(response);
+            channel.close();
+            return;
+        }
+        channel.write(response, channel.voidPromise());
+        answerHeld();
+        channel.flush();
     }
 
     private static boolean holdsMessage(ByteBuf bytes) {
@@ -179,7 +205,7 @@ final class DnsTcpConnection extends ChannelInboundHandlerAdapter {
 
     /** Decides what comes next. */
     private void settle(boolean answered) {
-        boolean room = channel.isWritable();
+        boolean room = hasRoom();
         boolean rest = held != null && held.isReadable();
         if (room && (inputEnded || (worker.isDraining() && !rest))) {
             end();

@@ -1,14 +1,14 @@
 package io.headgate.dns.server;
 
 import io.headgate.dns.DnsResponder;
-import io.headgate.dns.DnsSnapshot;
 import io.headgate.dns.DnsTcpLimits;
 import io.headgate.dns.RecentQueries;
 import io.headgate.dns.ResponderSettings;
+import io.headgate.dns.dnssec.PendingResponse;
 import io.headgate.dns.steering.ClientAddress;
 import io.headgate.dns.wire.OctetString;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
@@ -16,7 +16,7 @@ import io.netty.channel.socket.SocketChannel;
 import java.net.InetSocketAddress;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,13 +37,13 @@ final class DnsTcpWorker {
     static final int SHARED_OCTETS = 32 << 20;
 
     private final EventLoop loop;
-    private final Supplier<DnsSnapshot> snapshot;
+    private final DnsAnswers answers;
     private final OctetString secret;
     private final RecentQueries recent;
     private final SplittableRandom random;
     private final ClientAddress client = new ClientAddress();
     private final byte[] query = new byte[DnsResponder.TCP_OCTETS];
-    private final byte[] response = new byte[LENGTH_OCTETS + DnsResponder.TCP_OCTETS];
+    private final byte[] response = new byte[DnsResponder.TCP_OCTETS];
     private final TcpConnectionTable clients = new TcpConnectionTable();
     private int shared;
     private ResponderSettings settings = ResponderSettings.PLAIN;
@@ -52,10 +52,10 @@ final class DnsTcpWorker {
     private boolean draining;
     private @Nullable Runnable whenDrained;
 
-    DnsTcpWorker(EventLoop loop, Supplier<DnsSnapshot> snapshot, OctetString secret, RecentQueries recent, long seed) {
+    DnsTcpWorker(EventLoop loop, DnsAnswers answers, OctetString secret, RecentQueries recent, long seed) {
         this.recent = recent;
         this.loop = loop;
-        this.snapshot = snapshot;
+        this.answers = answers;
         this.secret = secret;
         random = new SplittableRandom(seed);
         responder = new DnsResponder(settings, secret, recent);
@@ -184,25 +184,44 @@ final class DnsTcpWorker {
     /**
      * Answers the message of {@code length} octets that {@code bytes} begins with, and moves behind it.
      *
-     * @return the response with its length before it, or null if the connection is to be closed instead
+     * @param later gets the response on this loop if it has to be signed first, or null after a failure
+     * @return the response with its length before it; an empty buffer if {@code later} gets it; null if the connection
+     *     is to be closed instead
      */
     @Nullable
-    ByteBuf answer(Channel channel, ByteBuf bytes, int length, DnsListenerStats stats) {
+    ByteBuf answer(
+            Channel channel, ByteBuf bytes, int length, DnsListenerStats stats, Consumer<@Nullable ByteBuf> later) {
         bytes.readBytes(query, 0, length);
         if (channel.remoteAddress() instanceof InetSocketAddress remote) {
             client.set(remote.getAddress().getAddress());
         } else {
             return null;
         }
-        responder.begin(snapshot.get(), System.nanoTime(), System.currentTimeMillis() / 1_000);
-        int octets = responder.respondTcp(query, 0, length, client, random.nextLong(), response, LENGTH_OCTETS);
-        stats.tcp.add(responder.outcome());
-        if (octets == 0) {
-            return null;
+        responder.begin(answers.snapshot(), System.nanoTime(), System.currentTimeMillis() / 1_000);
+        int octets = responder.respondTcp(query, 0, length, client, random.nextLong(), response, 0);
+        PendingResponse pending = responder.pending();
+        boolean isDeferred = pending != null && trySign(pending, channel, later);
+        if (pending != null && !isDeferred) {
+            octets = responder.rejectPending(client);
         }
-        response[0] = (byte) (octets >>> 8);
-        response[1] = (byte) octets;
-        ByteBufAllocator allocator = channel.alloc();
-        return allocator.directBuffer(LENGTH_OCTETS + octets).writeBytes(response, 0, LENGTH_OCTETS + octets);
+        stats.tcp.add(responder.outcome());
+        if (isDeferred) {
+            return Unpooled.EMPTY_BUFFER;
+        }
+        return octets == 0 ? null : framed(channel, response, octets);
+    }
+
+    private boolean trySign(PendingResponse pending, Channel channel, Consumer<@Nullable ByteBuf> later) {
+        return answers.trySign(
+                pending,
+                message -> loop.execute(
+                        () -> later.accept(message == null ? null : framed(channel, message, message.length))));
+    }
+
+    private static ByteBuf framed(Channel channel, byte[] message, int octets) {
+        return channel.alloc()
+                .directBuffer(LENGTH_OCTETS + octets)
+                .writeShort(octets)
+                .writeBytes(message, 0, octets);
     }
 }

@@ -1,20 +1,23 @@
 package io.headgate.dns.server;
 
 import io.headgate.dns.DnsResponder;
-import io.headgate.dns.DnsSnapshot;
 import io.headgate.dns.RecentQueries;
 import io.headgate.dns.ResponderSettings;
+import io.headgate.dns.dnssec.PendingResponse;
 import io.headgate.dns.steering.ClientAddress;
 import io.headgate.dns.wire.OctetString;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.SplittableRandom;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +41,7 @@ final class DnsUdpWorker {
     private static final long SECONDS_HOLD_NANOS = 100_000_000;
 
     private final IoEventLoop loop;
-    private final Supplier<DnsSnapshot> snapshot;
+    private final DnsAnswers answers;
     private final SplittableRandom random;
     private final byte[] query = new byte[MAX_QUERY_OCTETS];
     private final ClientAddress client = new ClientAddress();
@@ -54,10 +57,9 @@ final class DnsUdpWorker {
     /** Sockets that queries are read from, in batches. */
     private int sockets;
 
-    DnsUdpWorker(
-            IoEventLoop loop, Supplier<DnsSnapshot> snapshot, OctetString secret, RecentQueries recent, long seed) {
+    DnsUdpWorker(IoEventLoop loop, DnsAnswers answers, OctetString secret, RecentQueries recent, long seed) {
         this.loop = loop;
-        this.snapshot = snapshot;
+        this.answers = answers;
         random = new SplittableRandom(seed);
         responder = new DnsResponder(ResponderSettings.PLAIN, secret, recent);
     }
@@ -91,12 +93,14 @@ final class DnsUdpWorker {
                 || own.pendingTasks() > 0;
     }
 
-    /** Answers a batch that has been received, and leaves the responses in it. */
-    void answer(DatagramBatch batch, int received, long nowNanos, DnsListenerStats stats) {
+    /** Answers a batch that has been received, and leaves the responses in it, except those that need signing. */
+    void answer(BatchedUdpSocket socket, DatagramBatch batch, int received, long nowNanos, DnsListenerStats stats) {
         begin(nowNanos);
         for (int i = 0; i < received; i++) {
             int octets = batch.read(i, query, client);
             int length = answer(octets, stats);
+            PendingResponse pending = length == 0 ? null : responder.pending();
+            length = pending == null ? count(length, stats) : sign(pending, length, socket.laterReply(i), stats);
             if (length > 0) {
                 batch.reply(i, response, length);
             }
@@ -108,23 +112,42 @@ final class DnsUdpWorker {
             seconds = System.currentTimeMillis() / 1_000;
             secondsReadNanos = nowNanos;
         }
-        responder.begin(snapshot.get(), nowNanos, seconds);
+        responder.begin(answers.snapshot(), nowNanos, seconds);
     }
 
     /** Answers the octets in {@code query}, into {@code response}. Returns the length of that, 0 for none. */
     private int answer(int octets, DnsListenerStats stats) {
+        stats.receivedBytes += octets;
         try {
-            int length = responder.respondUdp(query, 0, octets, client, random.nextLong(), response, 0);
-            stats.udp.add(responder.outcome());
-            stats.receivedBytes += octets;
-            stats.sentBytes += length;
-            return length;
+            return responder.respondUdp(query, 0, octets, client, random.nextLong(), response, 0);
         } catch (RuntimeException e) {
             if (stats.failures++ == 0) {
                 LOG.error("Failed to answer a DNS query; further failures are counted but not logged", e);
             }
             return 0;
         }
+    }
+
+    /** Counts the last response, and returns its length. */
+    private int count(int length, DnsListenerStats stats) {
+        stats.udp.add(responder.outcome());
+        stats.sentBytes += length;
+        return length;
+    }
+
+    /**
+     * Has a signing thread complete the last response. Returns 0, or the length of the error to send in its place.
+     *
+     * @param send called exactly once, on any thread, with the response or null
+     */
+    private int sign(PendingResponse pending, int length, Consumer<byte @Nullable []> send, DnsListenerStats stats) {
+        if (answers.trySign(pending, send)) {
+            count(length, stats);
+            return 0;
+        }
+        send.accept(null);
+        // Without any response, resolvers would stop querying this server for all names.
+        return count(responder.rejectPending(client), stats);
     }
 
     private void answer(ChannelHandlerContext context, DatagramPacket packet, DnsListenerStats stats) {
@@ -137,6 +160,8 @@ final class DnsUdpWorker {
         content.getBytes(content.readerIndex(), query, 0, received);
         client.set(packet.sender().getAddress().getAddress());
         int length = answer(received, stats);
+        PendingResponse pending = length == 0 ? null : responder.pending();
+        length = pending == null ? count(length, stats) : sign(pending, length, laterReply(context, packet), stats);
         if (length == 0) {
             return;
         }
@@ -148,6 +173,16 @@ final class DnsUdpWorker {
         }
         ByteBuf datagram = context.alloc().directBuffer(length, length).writeBytes(response, 0, length);
         context.write(new DatagramPacket(datagram, packet.sender()), context.voidPromise());
+    }
+
+    private static Consumer<byte @Nullable []> laterReply(ChannelHandlerContext context, DatagramPacket query) {
+        InetSocketAddress sender = query.sender();
+        return message -> {
+            if (message != null && context.channel().isWritable()) {
+                context.writeAndFlush(
+                        new DatagramPacket(Unpooled.wrappedBuffer(message), sender), context.voidPromise());
+            }
+        };
     }
 
     /** The end of a channel's pipeline: one for each address. */

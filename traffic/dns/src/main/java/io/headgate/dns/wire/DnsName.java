@@ -16,7 +16,7 @@ public final class DnsName implements Comparable<DnsName> {
     public static final DnsName ROOT = new DnsName(new byte[] {0});
 
     public static final int MAX_OCTETS = 255;
-    static final int MAX_LABEL_OCTETS = 63;
+    public static final int MAX_LABEL_OCTETS = 63;
 
     private final byte[] wire;
     /** Computed when first asked for; 0 if it never was, or if it is 0. A race computes it twice. */

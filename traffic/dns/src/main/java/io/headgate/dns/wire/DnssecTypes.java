@@ -12,4 +12,9 @@ public final class DnssecTypes {
     public static final int NXNAME = 128;
 
     private DnssecTypes() {}
+
+    /** Returns whether a type is DNSKEY, CDS or CDNSKEY, which a key that the parent's DS points to must sign. */
+    public static boolean isKeyType(int type) {
+        return type == DNSKEY || type == CDS || type == CDNSKEY;
+    }
 }

@@ -11,6 +11,15 @@ public final class ExtendedDnsError {
     /** A zone transfer, another class, or another operation. */
     public static final ExtendedDnsError NOT_SUPPORTED = new ExtendedDnsError(21, "");
 
+    /** The zone is signed, but this node lacks its keys. */
+    public static final ExtendedDnsError NO_KEYS = new ExtendedDnsError(14, "no signing keys");
+
+    /** Too many responses are waiting for their signatures. */
+    public static final ExtendedDnsError OVERLOADED = new ExtendedDnsError(0, "signing is overloaded");
+
+    /** The type NXNAME, which no record has. */
+    public static final ExtendedDnsError INVALID_TYPE = new ExtendedDnsError(30, "");
+
     private static final int OPTION = 15;
 
     /** The whole option, as it stands in an OPT record. */

@@ -32,6 +32,7 @@ public final class QueryParser {
     private static final int FLAG_RECURSION_DESIRED = 0x0100;
     private static final int OPCODE_MASK = 0x7800;
     private static final int DNSSEC_OK = 0x8000;
+    private static final int COMPACT_ANSWERS_OK = 0x4000;
 
     /**
      * What can be done with a message. Of one that is refused, its OPT record has been looked for: the answer has one,
@@ -65,6 +66,7 @@ public final class QueryParser {
     private boolean edns;
     private int version;
     private boolean dnssecOk;
+    private boolean compactAnswersOk;
     private int udpOctets;
 
     private boolean nameServer;
@@ -229,6 +231,7 @@ public final class QueryParser {
         udpOctets = Math.max(u16(at + 2), PLAIN_UDP_OCTETS);
         version = message[at + 5] & 0xFF;
         dnssecOk = (u16(at + 6) & DNSSEC_OK) != 0;
+        compactAnswersOk = (u16(at + 6) & COMPACT_ANSWERS_OK) != 0;
     }
 
     private boolean readOpt(int at, int data, int to) {
@@ -337,6 +340,11 @@ public final class QueryParser {
 
     public boolean dnssecOk() {
         return dnssecOk;
+    }
+
+    /** Returns whether the sender takes NXDOMAIN with a compact denial: the flags DO and CO (RFC 9824). */
+    public boolean compactAnswersOk() {
+        return dnssecOk && compactAnswersOk;
     }
 
     /** The most octets that the sender takes over UDP: 512 or more. */

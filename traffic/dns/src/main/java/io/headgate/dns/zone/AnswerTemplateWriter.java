@@ -6,8 +6,8 @@ import io.headgate.dns.wire.DnsRecordType;
 import io.headgate.dns.wire.LookupName;
 import io.headgate.dns.wire.OctetString;
 import io.headgate.dns.wire.RdataCodec;
-import io.headgate.dns.wire.RecordSet;
 import io.headgate.dns.wire.RecordData;
+import io.headgate.dns.wire.RecordSet;
 import io.headgate.dns.wire.WireBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +77,12 @@ public final class AnswerTemplateWriter {
         var octets = new WireBuffer(32);
         RdataCodec.append(data, octets);
         own(ttlSeconds, data.code(), octets.array(), 0, octets.length());
+    }
+
+    /** Returns the index after the record at {@code octets[record]}, whose owner is a pointer. */
+    public static int afterRecord(byte[] octets, int record) {
+        int data = record + DATA_OFFSET;
+        return data + ((octets[data - 2] & 0xFF) << 8 | (octets[data - 1] & 0xFF));
     }
 
     /** Renders an RRset, without compression in its data. */

@@ -267,9 +267,13 @@ public final class Zone {
         return DnsName.ofWire(arena, node + 1, node + 1 + nameOctets(node));
     }
 
+    public void readName(int node, LookupName into) {
+        into.read(arena, node + 1, arena.length);
+    }
+
     /** Returns the node of this zone that has the name of a node in another zone, or {@link #NONE}. */
     public int counterpart(Zone other, int node, LookupName scratch) {
-        scratch.read(other.arena, node + 1, other.arena.length);
+        other.readName(node, scratch);
         return node(scratch, 0);
     }
 
