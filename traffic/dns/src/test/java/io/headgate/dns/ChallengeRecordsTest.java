@@ -122,7 +122,7 @@ class ChallengeRecordsTest {
                 "shop.example.test. 60 NS ns.other.test.",
                 NAME + " 60 CNAME a.other.test.",
                 NAME + " 60 CNAME " + NAME)) {
-            assertThat(publishingIn(line).snapshot().challenges()).as(line).isNull();
+            assertThat(publishingIn(line).snapshot().overlays().challenges()).as(line).isNull();
         }
     }
 
