@@ -12,7 +12,7 @@ public record CacheTtls(int keySeconds, int zoneSeconds, int dsSeconds, int dele
     static final CacheTtls NONE = new CacheTtls(0, 0, 0, 0);
 
     /** The validity of a signature, and twice the limit that RFC 8767, section 4, recommends to resolvers. */
-    static final int MAX_SECONDS = 14 * 86_400;
+    private static final int MAX_SECONDS = 14 * 86_400;
 
     CacheTtls max(CacheTtls other) {
         return new CacheTtls(
@@ -20,6 +20,15 @@ public record CacheTtls(int keySeconds, int zoneSeconds, int dsSeconds, int dele
                 longer(zoneSeconds, other.zoneSeconds),
                 longer(dsSeconds, other.dsSeconds),
                 longer(delegationSeconds, other.delegationSeconds));
+    }
+
+    /** Replaces each TTL that a finished wait has covered by the one in {@code recent}. */
+    CacheTtls afterWait(int waitedSeconds, CacheTtls recent) {
+        return new CacheTtls(
+                keySeconds <= waitedSeconds ? recent.keySeconds : keySeconds,
+                zoneSeconds <= waitedSeconds ? recent.zoneSeconds : zoneSeconds,
+                dsSeconds <= waitedSeconds ? recent.dsSeconds : dsSeconds,
+                delegationSeconds <= waitedSeconds ? recent.delegationSeconds : delegationSeconds);
     }
 
     private static int longer(int one, int other) {

@@ -58,8 +58,12 @@ public record DelegationView(
         }
     }
 
-    /** A name server without a usable response. {@code address} is its name if no address is known. */
-    public record Failure(String address, String message) {}
+    /** A name server without a usable response. {@code address} is its absolute name if the address is unknown. */
+    public record Failure(String address, String message) {
+        boolean hasAddress() {
+            return !address.endsWith(".");
+        }
+    }
 
     /** The CDS record that requests the removal of all DS records (RFC 8078, section 4). */
     static final DelegationSigner REMOVAL = new DelegationSigner(0, 0, 0, OctetString.of(new byte[] {0}));

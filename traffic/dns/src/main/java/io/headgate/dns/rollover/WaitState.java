@@ -44,4 +44,51 @@ public record WaitState(
     public WaitState {
         participants = List.copyOf(participants);
     }
+
+    /** Returns the state at the start of a generation, which no participant serves yet. */
+    WaitState restarted() {
+        List<Participant> behind = participants.stream()
+                .map(known -> new Participant(known.name(), known.node(), /* current= */ false, known.leftMillis()))
+                .toList();
+        return new WaitState(clockId, monotonicMillis, zoneMillis, NEVER, longest, recent, behind, NEVER, NEVER);
+    }
+
+    WaitState including(CacheTtls served) {
+        return new WaitState(
+                clockId,
+                monotonicMillis,
+                zoneMillis,
+                startedMillis,
+                longest.max(served),
+                recent.max(served),
+                participants,
+                serversBlockEpochSecond,
+                parentBlocksEpochSecond);
+    }
+
+    WaitState withParticipants(List<Participant> others) {
+        return new WaitState(
+                clockId,
+                monotonicMillis,
+                zoneMillis,
+                startedMillis,
+                longest,
+                recent,
+                others,
+                serversBlockEpochSecond,
+                parentBlocksEpochSecond);
+    }
+
+    WaitState withClock(String id, long monotonic, long zone) {
+        return new WaitState(
+                id,
+                monotonic,
+                zone,
+                startedMillis,
+                longest,
+                recent,
+                participants,
+                serversBlockEpochSecond,
+                parentBlocksEpochSecond);
+    }
 }
