@@ -5,7 +5,6 @@ import io.headgate.dns.dnssec.DnsKey;
 import io.headgate.dns.wire.DnsMessage;
 import io.headgate.dns.wire.DnsName;
 import io.headgate.dns.wire.DnsRecordType;
-import io.headgate.dns.wire.DnssecTypes;
 import io.headgate.dns.wire.MessageRecord;
 import io.headgate.dns.wire.OctetString;
 import io.headgate.dns.wire.RecordSet;
@@ -25,27 +24,20 @@ final class CheckedRecords {
 
     static final int NXDOMAIN = 3;
 
-    private static final List<String> RCODES = List.of("NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED");
+    private static final List<String> RCODES =
+            List.of("NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED");
     private static final int RRSIG_TAG_OFFSET = 16;
 
     private CheckedRecords() {}
-
-    static String shown(int type) {
-        return switch (type) {
-            case DnssecTypes.DNSKEY -> "DNSKEY";
-            case DnssecTypes.CDS -> "CDS";
-            default -> DnsRecordType.shown(type);
-        };
-    }
 
     static void requireSuccess(DnsMessage response, int type) throws IOException {
         int rcode = response.rcode();
         if (rcode != 0) {
             throw new IOException("it returns " + (rcode < RCODES.size() ? RCODES.get(rcode) : "response code " + rcode)
-                    + " to the " + shown(type) + " query");
+                    + " to the " + DnsRecordType.shown(type) + " query");
         }
         if (response.isTruncated()) {
-            throw new IOException("its response to the " + shown(type) + " query is truncated");
+            throw new IOException("its response to the " + DnsRecordType.shown(type) + " query is truncated");
         }
     }
 
@@ -94,7 +86,7 @@ final class CheckedRecords {
 
     private static ByteBuffer data(MessageRecord record, int minOctets) throws IOException {
         if (record.data().length() < minOctets) {
-            throw new IOException("it returns a malformed " + shown(record.type()) + " record");
+            throw new IOException("it returns a malformed " + DnsRecordType.shown(record.type()) + " record");
         }
         return ByteBuffer.wrap(record.data().toByteArray());
     }

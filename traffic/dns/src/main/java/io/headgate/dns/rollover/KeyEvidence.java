@@ -65,7 +65,8 @@ final class KeyEvidence {
     boolean isSecure() {
         return parentIsKnown()
                 && !view.parents().isEmpty()
-                && view.parents().stream().allMatch(parent -> parent.ds().stream().anyMatch(this::leadsToSigner));
+                && view.parents().stream()
+                        .allMatch(parent -> parent.ds().stream().anyMatch(this::leadsToSigner));
     }
 
     /** Returns whether a validator can get from this DS record to Headgate's answers. */
@@ -87,7 +88,8 @@ final class KeyEvidence {
 
     /** Returns whether unsigning waits for a DS record. Before the first offer, another provider's is irrelevant. */
     boolean preventsUnsigning(DelegationSigner ds) {
-        return state.phase() != KeyPhase.SIGNING || ds.keyTag() == state.newest().key().tag();
+        return state.phase() != KeyPhase.SIGNING
+                || ds.keyTag() == state.newest().key().tag();
     }
 
     /** Returns one sentence for each of the parent's servers whose DS records the phase is not finished with. */
@@ -107,11 +109,13 @@ final class KeyEvidence {
 
     private Optional<String> objection(Parent parent, boolean needsNewDs) {
         if (needsNewDs && !hasNewest(parent)) {
-            return Optional.of("has no DS record for key " + state.newest().key().tag());
+            return Optional.of(
+                    "has no DS record for key " + state.newest().key().tag());
         }
         return parent.ds().stream()
-                .filter(ds ->
-                        state.unsigning() ? preventsUnsigning(ds) : state.phase() == KeyPhase.SWITCHING && !isNewest(ds))
+                .filter(ds -> state.unsigning()
+                        ? preventsUnsigning(ds)
+                        : state.phase() == KeyPhase.SWITCHING && !isNewest(ds))
                 .map(DelegationSigner::keyTag)
                 .min(Comparator.naturalOrder())
                 .map(tag -> "still has a DS record for key " + tag);
@@ -135,7 +139,8 @@ final class KeyEvidence {
             if (state.unsigning() && server.cds().stream().noneMatch(this::isKnown)) {
                 return Optional.empty();
             }
-            if (!state.unsigning() && (state.phase() == KeyPhase.SHARING_KEYS || state.phase() == KeyPhase.SHARING_DS)) {
+            if (!state.unsigning()
+                    && (state.phase() == KeyPhase.SHARING_KEYS || state.phase() == KeyPhase.SHARING_DS)) {
                 return sharingObjection(server);
             }
             if (state.phase() == KeyPhase.MOVING) {

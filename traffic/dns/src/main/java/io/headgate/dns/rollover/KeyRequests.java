@@ -83,8 +83,8 @@ public final class KeyRequests {
         List<Participant> participants = new ArrayList<>(draft.waiting.participants());
         if (!participants.removeIf(
                 known -> known.node() && known.name().equals(node) && known.leftMillis() != WaitState.NEVER)) {
-            throw new KeyRequestException(
-                    "node " + node + " is not among the nodes of " + ring.state().zone() + " that have left.");
+            throw new KeyRequestException("node " + node + " is not among the nodes of "
+                    + ring.state().zone() + " that have left.");
         }
         draft.waiting = draft.waiting.withParticipants(participants);
         return draft.ring();
@@ -150,7 +150,8 @@ public final class KeyRequests {
                 continue;
             }
             if (draft.keys.stream()
-                    .anyMatch(entry -> entry.origin() == Origin.GENERATED && entry.key().tag() == key.tag())) {
+                    .anyMatch(entry ->
+                            entry.origin() == Origin.GENERATED && entry.key().tag() == key.tag())) {
                 throw new KeyRequestException("key " + key.tag() + " has the same tag as Headgate's own key."
                         + " Run `headgate dnssec roll` or `headgate dnssec unsign`, and import it when that is done.");
             }
@@ -158,7 +159,8 @@ public final class KeyRequests {
             if (privateKey != null) {
                 draft.keep(privateKey);
             }
-            draft.keys.addFirst(KeyEntry.of(key, privateKey == null ? Origin.FOREIGN : Origin.IMPORTED, nowEpochSecond));
+            draft.keys.addFirst(
+                    KeyEntry.of(key, privateKey == null ? Origin.FOREIGN : Origin.IMPORTED, nowEpochSecond));
         }
     }
 

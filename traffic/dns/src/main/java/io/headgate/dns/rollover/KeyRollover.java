@@ -135,7 +135,8 @@ public final class KeyRollover {
     }
 
     private static boolean changesAlgorithm(KeyState state) {
-        return state.keys().stream().anyMatch(key -> key.algorithm() != state.newest().algorithm());
+        return state.keys().stream()
+                .anyMatch(key -> key.algorithm() != state.newest().algorithm());
     }
 
     private static void advance(KeyDraft draft, long now, Supplier<SigningKey> generator) {

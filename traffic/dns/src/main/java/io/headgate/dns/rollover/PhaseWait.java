@@ -139,7 +139,10 @@ final class PhaseWait {
             Participant known = missing.remove(failure.address());
             serverBlockers.add(failure.message());
             serverIsFaulty = true;
-            addServer(new Participant(failure.address(), /* node= */ false, known != null && known.current(), NEVER));
+            if (failure.hasAddress()) {
+                boolean current = known != null && known.current();
+                addServer(new Participant(failure.address(), /* node= */ false, current, NEVER));
+            }
         }
         boolean listIsComplete = evidence.parentIsKnown()
                 && evidence.view.serverFailures().stream().allMatch(Failure::hasAddress);

@@ -204,7 +204,8 @@ final class RolloverReport {
     private Action addDnskey() {
         List<DnsKey> signers = state.keysThat(KeyEntry::signsZone);
         if (evidence.view.servers().stream()
-                .allMatch(server -> evidence.isOurs(server) || server.published().containsAll(signers))) {
+                .allMatch(
+                        server -> evidence.isOurs(server) || server.published().containsAll(signers))) {
             return Action.NONE;
         }
         List<String> add = signers.stream().map(DnsKey::toString).toList();
@@ -221,7 +222,8 @@ final class RolloverReport {
         boolean ready = wait.nodeBlockers.isEmpty()
                 && evidence.parentIsKnown()
                 && evidence.view.serverFailures().isEmpty()
-                && (evidence.parentDs().isEmpty() || (evidence.isSecure() && servers.stream().allMatch(this::isReady)));
+                && (evidence.parentDs().isEmpty()
+                        || (evidence.isSecure() && servers.stream().allMatch(this::isReady)));
         if (!ready || servers.stream().allMatch(evidence::isOurs)) {
             return Action.NONE;
         }

@@ -50,8 +50,8 @@ final class RolloverWarnings {
         List<DelegationSigner> unknown =
                 all.stream().filter(ds -> !evidence.isKnown(ds)).toList();
         boolean broken = evidence.view.parents().stream()
-                .anyMatch(parent ->
-                        !parent.ds().isEmpty() && parent.ds().stream().noneMatch(evidence::leadsToSigner));
+                .anyMatch(
+                        parent -> !parent.ds().isEmpty() && parent.ds().stream().noneMatch(evidence::leadsToSigner));
         // While keys are exchanged, only the other provider is meant to be in the delegation.
         if (broken && !(isSharing() && unknown.size() < all.size())) {
             warn(
@@ -102,10 +102,13 @@ final class RolloverWarnings {
                     name + " is not checked, because this host has no route to any of its addresses."
                             + " Rollovers do not wait for it.");
         }
-        if (isSharing() && state.keys().stream().anyMatch(key -> key.algorithm() != state.newest().algorithm())) {
+        if (isSharing()
+                && state.keys().stream()
+                        .anyMatch(key -> key.algorithm() != state.newest().algorithm())) {
             warn(
                     Kind.ALGORITHM_MISMATCH,
-                    "The other provider does not sign with algorithm " + state.newest().algorithm() + " alone."
+                    "The other provider does not sign with algorithm "
+                            + state.newest().algorithm() + " alone."
                             + " Validators that require every algorithm of the DS records will reject answers during"
                             + " the move. Import the private keys instead, or change the algorithm there first.");
         }

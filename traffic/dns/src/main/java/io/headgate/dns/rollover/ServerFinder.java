@@ -168,7 +168,8 @@ final class ServerFinder {
         List<String> unchecked = all.stream()
                 .map(Target::name)
                 .distinct()
-                .filter(name -> routable.stream().noneMatch(target -> target.name().equals(name)))
+                .filter(name ->
+                        routable.stream().noneMatch(target -> target.name().equals(name)))
                 .toList();
         return new Found(List.copyOf(targets.values()), failures, unchecked, ttlSeconds);
     }
