@@ -3,6 +3,7 @@ package io.headgate.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.headgate.dns.dnssec.ZoneKeys;
 import io.headgate.dns.steering.AllSitesDownPolicy;
 import io.headgate.dns.steering.SiteMap;
 import io.headgate.dns.steering.SiteStates;
@@ -47,10 +48,18 @@ class DnsResponderFuzzTest {
                     new LinkedHashMap<>(
                             Map.of("east", TestZones.addresses(2), "west", List.of(new IpAddress.V6(1, 2)))))));
 
+    private static final ZoneKeys KEYS = SignedZones.keys(TestZones.APEX);
+
     @FuzzTest(maxDuration = "5m")
     void anyOctetsAreAnsweredOrDropped(byte[] input) {
+        DnsSnapshot unsigned = DnsSnapshot.of(ZoneSet.of(List.of(ZONE)), SiteStates.ALL_UP);
+        check(unsigned, input);
+        check(unsigned.withKeys(Map.of(KEYS.apex(), KEYS)), input);
+    }
+
+    private static void check(DnsSnapshot snapshot, byte[] input) {
         var settings = new ResponderSettings(1_232, new DnsCookieSecrets(ResponderFixture.SECRET, null), null);
-        var asked = new ResponderFixture(settings, DnsSnapshot.of(ZoneSet.of(List.of(ZONE)), SiteStates.ALL_UP));
+        var asked = new ResponderFixture(settings, snapshot);
         byte[] udp = asked.udp(input);
         QueryOutcome outcome = asked.responder.outcome();
         byte[] tcp = asked.tcp(input);

@@ -1,5 +1,6 @@
 package io.headgate.dns;
 
+import io.headgate.dns.dnssec.PendingResponse;
 import io.headgate.dns.steering.ClientAddress;
 import io.headgate.dns.steering.SiteStates;
 import io.headgate.dns.wire.OctetString;
@@ -12,6 +13,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.EDNSOption;
 import org.xbill.DNS.Flags;
@@ -38,6 +40,10 @@ public final class ResponderFixture {
     long nowNanos;
     long nowEpochSecond = 1_700_000_000;
     public long random;
+
+    /** The last response if it had to be signed on demand; otherwise null. */
+    @Nullable
+    PendingResponse pending;
 
     ResponderFixture(ResponderSettings settings, DnsSnapshot snapshot) {
         responder = new DnsResponder(settings, SECRET);
@@ -85,7 +91,8 @@ public final class ResponderFixture {
                 throw new AssertionError("written beside the response");
             }
         }
-        return Arrays.copyOfRange(out, MARGIN, MARGIN + length);
+        pending = responder.pending();
+        return pending == null ? Arrays.copyOfRange(out, MARGIN, MARGIN + length) : pending.complete(nowEpochSecond);
     }
 
     /** Asks over TCP without EDNS. */

@@ -39,7 +39,7 @@ public final class Delv {
 
         /** Returns whether the name or the type does not exist. */
         public boolean isDenial() {
-            return output.contains("; negative response");
+            return output.contains("; negative response") || output.contains(";-$NX");
         }
     }
 

@@ -1,0 +1,233 @@
+package io.headgate.dns.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.xbill.DNS.CNAMERecord;
+import io.headgate.dns.KnotTest;
+import io.headgate.dns.ResponderFixture;
+import io.headgate.dns.SignedZones;
+import io.headgate.dns.dnssec.ZoneKeys;
+import io.headgate.dns.steering.SiteStates;
+import io.headgate.dns.wire.DnsName;
+import io.headgate.dns.wire.TestZones;
+import io.headgate.dns.zone.Zone;
+import io.headgate.property.HegelTest;
+import io.headgate.property.TestCase;
+import io.headgate.testkit.dns.Delv;
+import io.headgate.testkit.dns.UnboundResolver;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.xbill.DNS.ClientSubnetOption;
+import org.xbill.DNS.EDNSOption;
+import org.xbill.DNS.Flags;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.SimpleResolver;
+import org.xbill.DNS.Type;
+
+/**
+ * Has Unbound and delv validate the answers of signed zones. Unbound derives denials from the NSEC records in its
+ * cache, so a record that denies too much makes a later answer differ from that of the unsigned zone.
+ */
+@Tag("system-dns")
+class ValidatorsTest {
+    private static final ZoneKeys KEYS = SignedZones.keys(TestZones.APEX);
+    private static final Name APEX = Name.fromConstantString(TestZones.APEX);
+
+    /** The first is a type that no name has, so that its NSEC record is cached before the others are queried. */
+    private static final List<Integer> TYPES =
+            List.of(Type.HINFO, Type.A, Type.AAAA, Type.TXT, Type.MX, Type.CNAME, Type.DS, Type.SRV, Type.CAA);
+
+    @TempDir
+    Path directory;
+
+    private static RunningDnsServer serve(Zone zone) throws IOException {
+        RunningDnsServer running = RunningDnsServer.of(zone);
+        running.server.publishKeys(Map.of(KEYS.apex(), KEYS));
+        return running;
+    }
+
+    private UnboundResolver.Builder unbound(RunningDnsServer running) {
+        return UnboundResolver.builder()
+                .stub(TestZones.APEX, running.address())
+                .trust(SignedZones.anchor(KEYS))
+                .aggressiveNsec();
+    }
+
+    /** The names of {@link SignedZones#zone}, those around them, and some of the greatest length. */
+    private static Set<String> names() {
+        var names = new LinkedHashSet<>(KnotTest.interesting(SignedZones.LINES));
+        String base = "." + "x".repeat(63) + "." + "y".repeat(63) + "." + "z".repeat(63);
+        for (String name : List.of(
+                "shop", "all", "a.tenants", "b.a.tenants", "www.old", "a".repeat(47) + base, "a".repeat(48) + base)) {
+            names.add(name + "." + TestZones.APEX);
+        }
+        return names;
+    }
+
+    @Test
+    void unboundValidatesEveryKindOfName() throws Exception {
+        try (RunningDnsServer running = serve(SignedZones.zone());
+                UnboundResolver unbound = unbound(running).start(directory)) {
+            int compared = compare(unbound, SignedZones.zone(), names(), TYPES);
+            compared += compare(unbound, SignedZones.zone(), names(), List.of(Type.RP, Type.SVCB, Type.DNAME));
+
+            assertThat(compared).isGreaterThan(500);
+            assertThat(unbound.log()).doesNotContain("validation failure");
+        }
+    }
+
+    @HegelTest(testCases = 25)
+    void unboundValidatesGeneratedZones(TestCase tc) throws Exception {
+        List<String> lines = TestZones.drawLines(tc);
+        Zone zone = TestZones.zone(lines.toArray(String[]::new));
+        try (RunningDnsServer running = serve(zone);
+                UnboundResolver unbound = unbound(running).start(directory)) {
+            assertThat(compare(unbound, zone, KnotTest.interesting(lines), KnotTest.TYPES))
+                    .isPositive();
+        }
+    }
+
+    @Test
+    void steeredAnswersValidateForEachClientSubnetThroughAFailoverAndSoDoChallenges() throws Exception {
+        String shop = "shop." + TestZones.APEX;
+        var near = new ClientSubnetOption(24, InetAddress.ofLiteral("10.1.2.0"));
+        var far = new ClientSubnetOption(24, InetAddress.ofLiteral("203.0.113.0"));
+        try (RunningDnsServer running = serve(SignedZones.zone());
+                UnboundResolver unbound = unbound(running).forwardClientSubnet().start(directory)) {
+            assertThat(data(secure(unbound, shop, Type.A, near))).containsOnly("198.51.100.1");
+            assertThat(data(secure(unbound, shop, Type.A, far))).containsOnly("192.0.2.8", "192.0.2.9");
+            assertThat(data(secure(unbound, shop, Type.TXT, near))).isEmpty();
+            assertThat(data(secure(unbound, shop, Type.AAAA, near))).containsOnly("2001:db8:0:0:0:0:0:1");
+
+            running.server.publish(new SiteStates(Set.of("east"), Map.of(), Map.of()));
+            assertThat(data(secure(unbound, "all." + TestZones.APEX, Type.A, far)))
+                    .containsOnly("198.51.100.1");
+
+            for (String name : List.of("new", "www", "x.jump", "x.tenants")) {
+                String challenge = "_acme-challenge." + name + "." + TestZones.APEX;
+                running.server.publishChallenges(Map.of(DnsName.parse(challenge), List.of("token")));
+                assertThat(data(secure(unbound, challenge, Type.HINFO))).isEmpty();
+                assertThat(data(secure(unbound, challenge, Type.TXT))).contains("\"token\"");
+            }
+        }
+    }
+
+    @Test
+    void delvValidatesEachKindOfResponse() throws Exception {
+        try (RunningDnsServer running = serve(SignedZones.zone())) {
+            List<String> names = List.of("shop", "nothing", "_udp", "x.jump", "x.wild", "www.old", "dangling");
+            validateWithDelv(
+                    running,
+                    SignedZones.zone(),
+                    names.stream().map(name -> name + "." + TestZones.APEX).toList(),
+                    List.of(Type.A));
+            validateWithDelv(running, SignedZones.zone(), List.of("plain." + TestZones.APEX), List.of(Type.DS));
+        }
+    }
+
+    @Tag("exhaustive")
+    @Test
+    void delvValidatesEveryKindOfName() throws Exception {
+        try (RunningDnsServer running = serve(SignedZones.zone())) {
+            validateWithDelv(running, SignedZones.zone(), names(), List.of(Type.A, Type.TXT, Type.DS));
+        }
+    }
+
+    @Tag("exhaustive")
+    @HegelTest(testCases = 8)
+    void delvValidatesGeneratedZones(TestCase tc) throws Exception {
+        List<String> lines = TestZones.drawLines(tc);
+        Zone zone = TestZones.zone(lines.toArray(String[]::new));
+        try (RunningDnsServer running = serve(zone)) {
+            validateWithDelv(running, zone, KnotTest.interesting(lines), List.of(Type.A, Type.DS));
+        }
+    }
+
+    private void validateWithDelv(RunningDnsServer running, Zone zone, Collection<String> names, List<Integer> types)
+            throws Exception {
+        Delv delv = Delv.trusting(SignedZones.anchor(KEYS), running.address(), directory);
+        ResponderFixture unsigned = ResponderFixture.plain(zone);
+        for (String name : names) {
+            for (int type : types) {
+                Message expected = unsigned.ask(name, type);
+                if (endsInTheZone(expected)) {
+                    Delv.Result result = delv.query(name, Type.string(type));
+                    assertThat(result.isSecure())
+                            .as("%s %s: %s", name, type, result.output())
+                            .isTrue();
+                    assertThat(result.isDenial())
+                            .as(result.output())
+                            .isEqualTo(!expected.getSection(Section.AUTHORITY).isEmpty());
+                }
+            }
+        }
+    }
+
+    /** Compares Unbound's answers with those of the unsigned zone, and returns their number. */
+    private static int compare(UnboundResolver unbound, Zone zone, Collection<String> names, List<Integer> types)
+            throws IOException {
+        ResponderFixture unsigned = ResponderFixture.plain(zone);
+        int compared = 0;
+        for (int type : types) {
+            for (String name : names) {
+                Message expected = unsigned.ask(name, type);
+                if (endsInTheZone(expected)) {
+                    assertThat(data(secure(unbound, name, type)))
+                            .as("%s %s", name, Type.string(type))
+                            .isEqualTo(data(expected));
+                    compared++;
+                }
+            }
+        }
+        return compared;
+    }
+
+    /** Returns false if a resolver needs another server for the answer, or runs into a loop. */
+    private static boolean endsInTheZone(Message response) {
+        List<Record> answers = response.getSection(Section.ANSWER);
+        List<Record> authorities = response.getSection(Section.AUTHORITY);
+        boolean leadsToApex = response.getQuestion().getName().equals(APEX)
+                || answers.stream()
+                        .anyMatch(record -> record instanceof CNAMERecord alias && alias.getTarget().equals(APEX));
+        if (response.getQuestion().getType() == Type.DS && leadsToApex) {
+            return false;
+        }
+        if (!authorities.isEmpty()) {
+            return authorities.getFirst().getType() == Type.SOA;
+        }
+        return answers.getLast().getType() == response.getQuestion().getType();
+    }
+
+    private static Message secure(UnboundResolver unbound, String name, int type, EDNSOption... options)
+            throws IOException {
+        var client = new SimpleResolver(unbound.address());
+        client.setTimeout(RunningDnsServer.PATIENCE);
+        Message response = client.send(SignedZones.query(name, type, options));
+        assertThat(response.getHeader().getFlag(Flags.AD))
+                .withFailMessage(() -> "not secure:\n" + response + "\n" + unbound.log())
+                .isTrue();
+        return response;
+    }
+
+    /** Returns the data of the answer's records, without signatures. */
+    private static Set<String> data(Message response) {
+        return response.getSection(Section.ANSWER).stream()
+                .filter(record -> record.getType() != Type.RRSIG)
+                .map(record -> record.rdataToString().toLowerCase(Locale.ROOT))
+                .collect(Collectors.toSet());
+    }
+}
