@@ -8,6 +8,7 @@
  *   <li>{@code dns.steering}: answers that depend on the client's network and on which sites are up (GeoDNS, failover).
  *   <li>{@code dns.zone}: compiled zones and zone files.
  *   <li>{@code dns.map}: computes GeoDNS maps from measured latency and site capacity.
+ *   <li>{@code dns.migration}: imports a zone from another server, and compares the answers of both.
  *   <li>{@code dns.server}: UDP and TCP sockets and their event loops.
  * </ul>
  *

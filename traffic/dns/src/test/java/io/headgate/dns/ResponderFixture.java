@@ -70,7 +70,7 @@ public final class ResponderFixture {
     }
 
     /** The response over TCP, of no octets if there is none. */
-    byte[] tcp(byte[] message) {
+    public byte[] tcp(byte[] message) {
         return respond(message, /* tcp= */ true);
     }
 

@@ -2,15 +2,17 @@ package io.headgate.cli.dns;
 
 import picocli.CommandLine.Command;
 
-/** {@code headgate dns}: the commands that explain DNS responses and manage network maps. */
+/** {@code headgate dns}: the commands that import zones, explain DNS responses and manage network maps. */
 @Command(
         name = "dns",
-        description = "Explain DNS responses, and compute and operate GeoDNS maps.",
+        description = "Import zones, explain DNS responses, and compute and operate GeoDNS maps.",
         subcommands = {
             DnsExplainCommand.class,
             DnsMapCommand.class,
             DnsDiffCommand.class,
             DnsSolveCommand.class,
+            DnsImportCommand.class,
+            DnsCompareCommand.class,
             MeasuredMapCommands.MapStatusCommand.class,
             MeasuredMapCommands.MapHistoryCommand.class,
             MeasuredMapCommands.MapFreezeCommand.class,

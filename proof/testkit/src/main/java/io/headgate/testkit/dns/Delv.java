@@ -43,7 +43,7 @@ public final class Delv {
         }
     }
 
-    /** @param anchor a DS or DNSKEY record, such as {@code example.com. IN DS 2371 13 2 1F98...} */
+    /** Returns a validator for a DS or DNSKEY record, such as {@code example.com. IN DS 2371 13 2 1F98...} */
     public static Delv trusting(String anchor, InetSocketAddress server, Path directory) throws IOException {
         Counterparts.require("delv");
         Matcher record = ANCHOR.matcher(anchor.strip());

@@ -36,6 +36,7 @@ public final class UnboundResolver implements AutoCloseable {
             "128.0.0.0/1");
 
     /** The stub zone for the root replaces the built-in hints with an address that is never queried. */
+    @SuppressWarnings("InlineFormatString") // too long for its method
     private static final String CONFIGURATION = """
             stub-zone:
               name: "."

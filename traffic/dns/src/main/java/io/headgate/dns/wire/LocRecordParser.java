@@ -25,10 +25,10 @@ final class LocRecordParser {
     private static final int SIZE = 10;
 
     /** The encoding of the equator and of the prime meridian. */
-    private static final long ZERO_ANGLE = 1L << 31;
+    static final long ZERO_ANGLE = 1L << 31;
 
     /** Altitudes count from 100 km below the reference spheroid. */
-    private static final long ZERO_ALTITUDE_CENTIMETRES = 10_000_000;
+    static final long ZERO_ALTITUDE_CENTIMETRES = 10_000_000;
 
     private static final long MAX_PRECISION_CENTIMETRES = 9_000_000_000L;
 

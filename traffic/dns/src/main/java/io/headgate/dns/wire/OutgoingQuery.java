@@ -1,34 +1,49 @@
 package io.headgate.dns.wire;
 
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A query of class IN that Headgate sends to another name server.
  *
  * @param wantsRecursion the RD flag, for a resolver
  * @param wantsDnssec the DO flag, which needs EDNS
+ * @param clientSubnet an address whose /24 is sent as EDNS Client Subnet (RFC 7871), or null
  */
-public record OutgoingQuery(DnsName name, int type, boolean wantsRecursion, boolean wantsDnssec, boolean hasEdns) {
+public record OutgoingQuery(
+        DnsName name,
+        int type,
+        boolean wantsRecursion,
+        boolean wantsDnssec,
+        boolean hasEdns,
+        IpAddress.@Nullable V4 clientSubnet) {
     /** The size that avoids IP fragmentation on almost every path (RFC 9715). */
     private static final int UDP_OCTETS = 1_232;
 
     private static final int OPT = 41;
+    private static final int CLIENT_SUBNET = 8;
     private static final int RECURSION_DESIRED = 0x0100;
     private static final int DNSSEC_OK = 0x8000;
 
     /** Returns a query for an authoritative server: with EDNS, and without RD or DO. */
     public static OutgoingQuery of(DnsName name, int type) {
-        return new OutgoingQuery(name, type, false, false, true);
+        return new OutgoingQuery(name, type, false, false, true, null);
     }
 
     public OutgoingQuery withRecursion() {
-        return new OutgoingQuery(name, type, true, wantsDnssec, hasEdns);
+        return new OutgoingQuery(name, type, true, wantsDnssec, hasEdns, clientSubnet);
     }
 
     public OutgoingQuery withDnssec() {
-        return new OutgoingQuery(name, type, wantsRecursion, true, true);
+        return new OutgoingQuery(name, type, wantsRecursion, true, true, clientSubnet);
     }
 
     public OutgoingQuery withoutEdns() {
-        return new OutgoingQuery(name, type, wantsRecursion, false, false);
+        return new OutgoingQuery(name, type, wantsRecursion, false, false, null);
+    }
+
+    public OutgoingQuery withClientSubnet(IpAddress.@Nullable V4 address) {
+        return new OutgoingQuery(name, type, wantsRecursion, wantsDnssec, hasEdns || address != null, address);
     }
 
     public byte[] toWire(int id) {
@@ -46,9 +61,37 @@ public record OutgoingQuery(DnsName name, int type, boolean wantsRecursion, bool
             out.u16(OPT);
             out.u16(UDP_OCTETS);
             out.u32(wantsDnssec ? DNSSEC_OK : 0);
-            out.u16(0); // options
+            appendOptions(out);
         }
         return out.toByteArray();
+    }
+
+    private void appendOptions(WireBuffer out) {
+        if (clientSubnet == null) {
+            out.u16(0);
+            return;
+        }
+        out.u16(11); // the length of all options
+        out.u16(CLIENT_SUBNET);
+        out.u16(7); // the length of this one
+        out.u16(1); // IPv4
+        out.u8(24); // the source prefix
+        out.u8(0); // the scope
+        out.u16(clientSubnet.bits() >>> 16);
+        out.u8(clientSubnet.bits() >>> 8);
+    }
+
+    /** Returns whether a response declares that it is valid only for some client subnets. */
+    public static boolean isScoped(DnsMessage response) {
+        for (MessageRecord record : response.additionals()) {
+            var options = ByteBuffer.wrap(record.data().toByteArray());
+            for (int at = 0; record.type() == OPT && at + 8 <= options.limit(); at += 4 + options.getChar(at + 2)) {
+                if (options.getChar(at) == CLIENT_SUBNET) {
+                    return options.get(at + 7) != 0;
+                }
+            }
+        }
+        return false;
     }
 
     @Override

@@ -63,10 +63,25 @@ public final class RecordTypeNames {
             throw wrong(word, "a non-DNSSEC type; signed zones are not supported");
         } else if (PROVIDER_ALIASES.contains(word.toUpperCase(Locale.ROOT))) {
             throw wrong(word, "A, AAAA or CNAME; provider-specific aliases are not supported");
-        } else if (code < 1 || code == OPT || (code >= 128 && code <= 255) || code >= DnsRecordType.MAX_CODE) {
+        } else if (!isServable(code)) {
             throw wrong(word, "a record type such as A or MX, or the generic form, as in TYPE65280 \\# 4 0A000001");
         }
         return code;
+    }
+
+    /** Returns whether a zone file or the configuration can supply records of a type. */
+    public static boolean isServable(int code) {
+        boolean isMetaType = code == OPT || (code >= 128 && code <= 255);
+        return code >= 1 && code < DnsRecordType.MAX_CODE && !isMetaType && !SIGNING.containsValue(code);
+    }
+
+    /** Like {@link DnsRecordType#shown}, but also names the types of DNSSEC. */
+    public static String mnemonic(int code) {
+        return SIGNING.entrySet().stream()
+                .filter(type -> type.getValue() == code)
+                .map(Map.Entry::getKey)
+                .findAny()
+                .orElseGet(() -> DnsRecordType.shown(code));
     }
 
     private static IllegalArgumentException wrong(String word, String expected) {
