@@ -42,6 +42,7 @@ public final class Presigner {
     private long passEpochSecond;
     private long nowEpochSecond;
     private long signed;
+    private long namesLeft;
 
     /** Signs about one name. Returns false if nothing is left to do until the snapshot changes or time passes. */
     public boolean step(DnsSnapshot latest, long epochSecond) {
@@ -68,12 +69,13 @@ public final class Presigner {
 
     /** Returns the number of names that the current passes have not visited yet. */
     public long namesLeft() {
-        return unfinished.stream().mapToLong(pass -> pass.nodesLeft).sum();
+        return namesLeft;
     }
 
     private void follow(DnsSnapshot latest) {
         snapshot = latest;
         unfinished.clear();
+        namesLeft = 0;
         Map<SignatureTable, Pass> next = new HashMap<>();
         for (int slot = 0; slot < latest.zones().slots(); slot++) {
             SignedZone zone = latest.overlays().signed(slot);
@@ -81,6 +83,7 @@ public final class Presigner {
                 var pass = new Pass(latest, slot, zone, passes.get(zone.table()));
                 next.put(zone.table(), pass);
                 unfinished.add(pass);
+                namesLeft += pass.nodesLeft;
             }
         }
         passes = next;
@@ -121,6 +124,7 @@ public final class Presigner {
                     signNode(node);
                     node = zone.nextNode(node);
                     nodesLeft--;
+                    namesLeft--;
                 } else {
                     return false;
                 }

@@ -24,7 +24,7 @@ import org.xbill.DNS.Section;
 public final class SignedZones {
     static final List<String> SITES = List.of("east", "west");
 
-    /** The lines of {@link #zone()}. */
+    /** The lines of {@link #zone}. */
     public static final List<String> LINES = List.of(
             "www.example.test. 60 A 192.0.2.2",
             "www.example.test. 60 A 192.0.2.1",

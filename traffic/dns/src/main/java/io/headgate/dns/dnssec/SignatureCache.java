@@ -49,7 +49,7 @@ public final class SignatureCache {
         for (int i = from; i < to; i++) {
             hash = 31 * hash + octets[i];
         }
-        return (hash * 0x9E37_79B9 >>> Integer.numberOfLeadingZeros(ENTRIES) + 1) & -WAYS;
+        return ((hash * 0x9E37_79B9) >>> (Integer.numberOfLeadingZeros(ENTRIES) + 1)) & -WAYS;
     }
 
     /**

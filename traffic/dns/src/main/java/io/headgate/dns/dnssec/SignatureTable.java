@@ -41,7 +41,7 @@ public final class SignatureTable {
     }
 
     private int index(int key) {
-        int index = key * 0x9E37_79B9 >>> shift;
+        int index = (key * 0x9E37_79B9) >>> shift;
         while (keys[index] != key && keys[index] != 0) {
             index = (index + 1) & (keys.length - 1);
         }
@@ -62,7 +62,7 @@ public final class SignatureTable {
         return null;
     }
 
-    /** @param maxVariants the key's oldest variants beyond this number are dropped */
+    /** Returns the slot in which {@link #find} looks. Filling it drops the key's variants beyond the newest ones. */
     public SignatureSlot slot(int key, byte[] octets, int from, int to, int maxVariants) {
         byte[] variant = Arrays.copyOfRange(octets, from, to);
         return new SignatureSlot() {

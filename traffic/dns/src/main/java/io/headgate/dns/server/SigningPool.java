@@ -29,7 +29,9 @@ final class SigningPool implements AutoCloseable {
     /** After a change of keys, this many queries may wait for the first signatures of popular names. */
     private static final int URGENT_PER_THREAD = 4_096;
 
-    private static final long IDLE_SECONDS = 60;
+    /** The time after which the presigner runs even if the snapshot has not changed. */
+    private static final long PRESIGN_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private static final Logger LOG = LoggerFactory.getLogger(SigningPool.class);
 
     private record Job(PendingResponse response, Consumer<byte @Nullable []> done) {}
@@ -47,6 +49,7 @@ final class SigningPool implements AutoCloseable {
     private final ArrayDeque<Job> urgent = new ArrayDeque<>();
     private final ArrayDeque<Job> madeUp = new ArrayDeque<>();
     private boolean isPresigningDue;
+    private long presignedAtNanos = System.nanoTime();
     private boolean isPresigning;
     private boolean isClosed;
     private boolean hasFailed;
@@ -129,14 +132,14 @@ final class SigningPool implements AutoCloseable {
                 if (isClosed) {
                     return null;
                 }
-                if (isPresigningDue && !isPresigning) {
+                long nowNanos = System.nanoTime();
+                if ((isPresigningDue || nowNanos - presignedAtNanos >= PRESIGN_NANOS) && !isPresigning) {
                     isPresigningDue = false;
+                    presignedAtNanos = nowNanos;
                     isPresigning = true;
                     return this::presign;
                 }
-                if (!hasWork.await(IDLE_SECONDS, TimeUnit.SECONDS)) {
-                    isPresigningDue = true;
-                }
+                long _ = hasWork.awaitNanos(PRESIGN_NANOS);
             }
         } finally {
             lock.unlock();
