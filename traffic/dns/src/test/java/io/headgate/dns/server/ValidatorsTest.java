@@ -2,6 +2,11 @@ package io.headgate.dns.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.Stream;
+import java.util.ArrayList;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import io.headgate.testkit.Counterparts;
 import org.xbill.DNS.CNAMERecord;
 import io.headgate.dns.KnotTest;
 import io.headgate.dns.ResponderFixture;
@@ -155,6 +160,54 @@ class ValidatorsTest {
         try (RunningDnsServer running = serve(zone)) {
             validateWithDelv(running, zone, KnotTest.interesting(lines), List.of(Type.A, Type.DS));
         }
+    }
+
+    @Tag("exhaustive")
+    @Test
+    void dnsvizReportsNoError() throws Exception {
+        Counterparts.require("dnsviz");
+        ZoneKeys rootKeys = SignedZones.keys(".");
+        Path keys = Files.writeString(directory.resolve("keys"), ". IN DNSKEY " + rootKeys.published().getFirst() + "\n");
+        Path responses = directory.resolve("responses.json");
+        Zone root = Zone.of(
+                DnsName.ROOT,
+                Stream.of(
+                                ". 3600 SOA ns1.other.test. admin.other.test. 1 7200 900 1209600 300",
+                                ". 3600 NS ns1.other.test.",
+                                "ns1.other.test. 3600 A 127.0.0.1",
+                                TestZones.APEX + " 3600 NS ns1.other.test.",
+                                SignedZones.anchor(KEYS).replace(" IN ", " 3600 "))
+                        .map(TestZones::record)
+                        .toList(),
+                List.of());
+        try (RunningDnsServer running = serve(SignedZones.zone());
+                RunningDnsServer parent = RunningDnsServer.of(root)) {
+            parent.server.publishKeys(Map.of(DnsName.ROOT, rootKeys));
+            var probe = new ArrayList<>(List.of("probe", "-A", "-a", ".", "-4", "-b", "127.0.0.1"));
+            String at = ":ns1.other.test=127.0.0.1:";
+            probe.addAll(List.of("-x", "." + at + parent.address().getPort()));
+            probe.addAll(List.of("-x", TestZones.APEX + at + running.address().getPort()));
+            probe.addAll(List.of("-o", responses.toString()));
+            probe.add(TestZones.APEX);
+            for (String name : "www shop alias nothing _udp x.wild x.jump x.tenants www.old dangling".split(" ", -1)) {
+                probe.add(name + "." + TestZones.APEX);
+            }
+            dnsviz(probe);
+        }
+        List<String> grok = List.of("grok", "-P", "-t", keys.toString(), "-r", responses.toString());
+
+        assertThat(dnsviz(grok))
+                .contains("\"SECURE\"", "\"NSEC\"")
+                .doesNotContain("\"errors\"", "BOGUS", "INSECURE", "INVALID");
+    }
+
+    private static String dnsviz(List<String> arguments) throws IOException, InterruptedException {
+        var command = new ProcessBuilder("dnsviz").redirectErrorStream(true);
+        command.command().addAll(arguments);
+        Process process = command.start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        return output;
     }
 
     private void validateWithDelv(RunningDnsServer running, Zone zone, Collection<String> names, List<Integer> types)
