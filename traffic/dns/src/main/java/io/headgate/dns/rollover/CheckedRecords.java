@@ -1,4 +1,5 @@
 package io.headgate.dns.rollover;
+import io.headgate.dns.wire.DnssecTypes;
 
 import io.headgate.dns.dnssec.DelegationSigner;
 import io.headgate.dns.dnssec.DnsKey;
@@ -30,14 +31,24 @@ final class CheckedRecords {
 
     private CheckedRecords() {}
 
+    static String shown(int type) {
+        return switch (type) {
+            case DS -> "DS";
+            case DnssecTypes.RRSIG -> "RRSIG";
+            case DnssecTypes.DNSKEY -> "DNSKEY";
+            case DnssecTypes.CDS -> "CDS";
+            default -> DnsRecordType.shown(type);
+        };
+    }
+
     static void requireSuccess(DnsMessage response, int type) throws IOException {
         int rcode = response.rcode();
         if (rcode != 0) {
             throw new IOException("it returns " + (rcode < RCODES.size() ? RCODES.get(rcode) : "response code " + rcode)
-                    + " to the " + DnsRecordType.shown(type) + " query");
+                    + " to the " + shown(type) + " query");
         }
         if (response.isTruncated()) {
-            throw new IOException("its response to the " + DnsRecordType.shown(type) + " query is truncated");
+            throw new IOException("its response to the " + shown(type) + " query is truncated");
         }
     }
 
@@ -86,7 +97,7 @@ final class CheckedRecords {
 
     private static ByteBuffer data(MessageRecord record, int minOctets) throws IOException {
         if (record.data().length() < minOctets) {
-            throw new IOException("it returns a malformed " + DnsRecordType.shown(record.type()) + " record");
+            throw new IOException("it returns a malformed " + shown(record.type()) + " record");
         }
         return ByteBuffer.wrap(record.data().toByteArray());
     }

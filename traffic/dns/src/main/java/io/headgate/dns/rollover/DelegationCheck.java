@@ -8,7 +8,6 @@ import io.headgate.dns.rollover.DelegationView.Server;
 import io.headgate.dns.rollover.ServerFinder.Target;
 import io.headgate.dns.wire.DnsMessage;
 import io.headgate.dns.wire.DnsName;
-import io.headgate.dns.wire.DnsRecordType;
 import io.headgate.dns.wire.DnssecTypes;
 import io.headgate.dns.wire.MessageRecord;
 import io.headgate.dns.wire.RecordSet;
@@ -206,7 +205,7 @@ public final class DelegationCheck {
     private static void requireAnswer(DnsMessage response, int type) throws IOException {
         CheckedRecords.requireSuccess(response, type);
         if (!response.isAuthoritative()) {
-            throw new IOException("its response to the " + DnsRecordType.shown(type) + " query is not authoritative");
+            throw new IOException("its response to the " + CheckedRecords.shown(type) + " query is not authoritative");
         }
     }
 }
