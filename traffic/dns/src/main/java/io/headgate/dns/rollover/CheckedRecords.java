@@ -1,11 +1,11 @@
 package io.headgate.dns.rollover;
-import io.headgate.dns.wire.DnssecTypes;
 
 import io.headgate.dns.dnssec.DelegationSigner;
 import io.headgate.dns.dnssec.DnsKey;
 import io.headgate.dns.wire.DnsMessage;
 import io.headgate.dns.wire.DnsName;
 import io.headgate.dns.wire.DnsRecordType;
+import io.headgate.dns.wire.DnssecTypes;
 import io.headgate.dns.wire.MessageRecord;
 import io.headgate.dns.wire.OctetString;
 import io.headgate.dns.wire.RecordSet;

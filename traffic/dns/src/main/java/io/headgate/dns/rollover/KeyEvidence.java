@@ -166,6 +166,12 @@ final class KeyEvidence {
     }
 
     private Optional<String> sharingObjection(Server server) {
+        // Headgate's DS record alone would make this server's DNSKEY records bogus.
+        if (!view.parents().stream()
+                .allMatch(parent ->
+                        parent.ds().stream().anyMatch(ds -> server.keySigners().contains(ds.keyTag())))) {
+            return Optional.of("signs with no key for which the parent has a DS record");
+        }
         if (!server.published().containsAll(zoneSigners)) {
             return Optional.of("does not publish " + named(tags(zoneSigners)));
         }

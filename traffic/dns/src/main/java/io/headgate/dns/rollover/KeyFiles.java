@@ -105,9 +105,10 @@ public final class KeyFiles {
         }
         for (int i = 0; i <= MAX_FIELDS_BEFORE_TYPE && i < fields.count(); i++) {
             if (fields.is(i, "DNSKEY")) {
-                return i + 1;
+                // `dig +short +dnssec` starts a signature with the type that it covers.
+                return i == 0 && !fields.isIndented() ? -1 : i + 1;
             }
-            boolean isOwner = i == 0 && !fields.isIndented() && !fields.is(i, "RRSIG");
+            boolean isOwner = i == 0 && !fields.isIndented();
             if (!isOwner && !fields.is(i, "IN") && !fields.string(i).matches("[0-9].*")) {
                 break;
             }
@@ -117,7 +118,7 @@ public final class KeyFiles {
 
     private static DnsKey readRecord(DnsName apex, String place, EntryFields fields, int start)
             throws KeyRequestException {
-        if (start > 1 && !fields.isIndented()) {
+        if (start > 0 && !fields.isIndented()) {
             String owner = fields.string(0);
             if (!owner.equals("@") && !DnsName.parse(owner).equals(apex)) {
                 throw new KeyRequestException(place + ": the key belongs to " + owner + " (expected: " + apex + ")");

@@ -53,8 +53,16 @@ final class RolloverReport {
     /** Returns the newest key if the parent may have its DS record. */
     private List<DnsKey> safeKeys() {
         boolean shared = !state.unsigning()
+                && !movesWithoutDs()
                 && (state.phase() == KeyPhase.SHARING_DS || (state.phase() == KeyPhase.MOVING && hasOnlyPublicKeys()));
         return shared ? List.of(state.newest().key()) : state.offered();
+    }
+
+    /** Returns whether resolvers use the other provider without validating, which a first DS record would break. */
+    private boolean movesWithoutDs() {
+        return state.settings().hasParent()
+                && evidence.parentDs().isEmpty()
+                && (wait.awaitsFormerServers() || !wait.serverBlockers.isEmpty() || !evidence.parentIsKnown());
     }
 
     private boolean hasOnlyPublicKeys() {
@@ -127,11 +135,8 @@ final class RolloverReport {
             case ACTIVE -> changeDs(missingDs(), parentDs(ds -> !evidence.isNewest(ds)), "");
             case SWITCHING ->
                 needsAnchors() ? updateAnchors() : changeDs(missingDs(), parentDs(ds -> !evidence.isNewest(ds)), "");
-            case SHARING_KEYS -> addDnskey();
-            case SHARING_DS ->
-                needsAnchors()
-                        ? updateAnchors()
-                        : changeDs(missingDs(), List.of(), " Keep the other provider's DS records and NS records.");
+            case SHARING_KEYS -> movesWithoutDs() ? changeDelegation() : addDnskey();
+            case SHARING_DS -> movesWithoutDs() ? changeDelegation() : addDs();
             case MOVING -> changeDelegation();
         };
     }
@@ -199,6 +204,12 @@ final class RolloverReport {
                         + " Headgate, or remove the DS records at the parent.",
                 List.of(),
                 List.of());
+    }
+
+    private Action addDs() {
+        return needsAnchors()
+                ? updateAnchors()
+                : changeDs(missingDs(), List.of(), " Keep the other provider's DS records and NS records.");
     }
 
     private Action addDnskey() {

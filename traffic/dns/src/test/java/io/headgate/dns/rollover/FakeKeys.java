@@ -81,7 +81,8 @@ final class FakeKeys implements Supplier<SigningKey> {
 
     static SigningKey withTag(int tag, int flags, int algorithm) {
         int rest = tag - flags - (3 << 8) - algorithm;
-        return new SigningKey(new DnsKey(flags, algorithm, OctetString.of((byte) (rest >> 8), (byte) rest)), PRIVATE_KEY);
+        return new SigningKey(
+                new DnsKey(flags, algorithm, OctetString.of((byte) (rest >> 8), (byte) rest)), PRIVATE_KEY);
     }
 
     @Override

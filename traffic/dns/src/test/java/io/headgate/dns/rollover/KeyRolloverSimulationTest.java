@@ -38,7 +38,8 @@ class KeyRolloverSimulationTest {
             world.run(3 * 365 * RolloverWorld.DAY, /* faults= */ true);
             world.settle();
         } catch (AssertionError | RuntimeException e) {
-            throw new AssertionError("simulate(" + seed + ") failed after\n" + String.join("\n", world.log) + "\n" + e, e);
+            throw new AssertionError(
+                    "simulate(" + seed + ") failed after\n" + String.join("\n", world.log) + "\n" + e, e);
         }
         return world.reached;
     }

@@ -62,7 +62,8 @@ final class ResolverCaches {
     }
 
     private void validate(Set<DnsKey> trusted, int algorithm, KeySet keys) {
-        if (trusted.stream().noneMatch(key -> signs(key, algorithm, keys) && keys.signers().contains(key))) {
+        if (trusted.stream()
+                .noneMatch(key -> signs(key, algorithm, keys) && keys.signers().contains(key))) {
             throw new AssertionError("bogus: DS " + FakeKeys.tags(trusted) + " with DNSKEY "
                     + FakeKeys.tags(keys.published()) + " signed by " + FakeKeys.tags(keys.signers()));
         }

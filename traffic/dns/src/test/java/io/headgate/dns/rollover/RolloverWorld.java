@@ -67,7 +67,8 @@ final class RolloverWorld {
         JUST_DELEGATED,
         PRIVATE_KEYS,
         PRIVATE_KEYS_WITHOUT_DS,
-        PUBLIC_KEYS
+        PUBLIC_KEYS,
+        PUBLIC_KEYS_WITHOUT_DS
     }
 
     /** A node or another server. Each fault lasts until the time in its field. */
@@ -104,6 +105,9 @@ final class RolloverWorld {
     private final double faultRate;
     private final boolean parentScans;
 
+    /** Whether everyone acts within minutes after a step, so that only the waits separate the steps. */
+    private final boolean hasty;
+
     private long now;
     private KeyRing ring;
     private Served stored = Served.UNSIGNED;
@@ -118,6 +122,7 @@ final class RolloverWorld {
     private boolean mayBeInsecure;
     private long registryIdleUntil;
     private int names;
+    private int ticksInGeneration;
 
     private String clockId = "";
     private long monotonicOffset;
@@ -128,6 +133,7 @@ final class RolloverWorld {
         random = new SplittableRandom(seed);
         faultRate = pick(List.of(0.003, 0.03, 0.2));
         parentScans = random.nextBoolean();
+        hasty = random.nextBoolean();
         zoneTtl = pick(TTLS);
         dsTtl = pick(TTLS);
         nsTtl = pick(TTLS);
@@ -146,20 +152,21 @@ final class RolloverWorld {
     private void begin(Start start) throws KeyRequestException {
         note("start " + start + ", TTLs: zone " + zoneTtl + ", DS " + dsTtl + ", NS " + nsTtl + ", " + settings);
         delegated = start == Start.UNSIGNED || start == Start.JUST_DELEGATED;
-        mayBeInsecure = delegated || start == Start.PRIVATE_KEYS_WITHOUT_DS;
+        boolean onlyPublic = start == Start.PUBLIC_KEYS || start == Start.PUBLIC_KEYS_WITHOUT_DS;
+        mayBeInsecure = start != Start.PRIVATE_KEYS && start != Start.PUBLIC_KEYS;
         if (delegated) {
             provider.usedUntil = start == Start.UNSIGNED ? -1 : nsTtl;
             store(ring);
             lead(/* mayCrash= */ false);
             return;
         }
-        int algorithm = start == Start.PUBLIC_KEYS ? 13 : pick(List.of(13, 15));
+        int algorithm = onlyPublic ? 13 : pick(List.of(13, 15));
         SigningKey ksk = FakeKeys.withTag(1_501, DnsKey.SECURE_ENTRY_POINT, algorithm);
         SigningKey zsk = random.nextBoolean() ? ksk : FakeKeys.withTag(1_502, DnsKey.ZONE, algorithm);
-        if (!mayBeInsecure) {
+        if (!mayBeInsecure || random.nextBoolean()) {
             Set<DnsKey> both = Set.copyOf(List.of(ksk.key(), zsk.key()));
             provider.served = new Served(both, Set.of(ksk.key()), Set.of(zsk.key()), Set.of(), false, pick(TTLS));
-            parents.forEach(parent -> parent.ds = Set.of(ksk.key()));
+            parents.forEach(parent -> parent.ds = mayBeInsecure ? Set.of() : Set.of(ksk.key()));
         }
         boolean enabledFirst = random.nextBoolean();
         if (enabledFirst) {
@@ -169,7 +176,7 @@ final class RolloverWorld {
             reached.add(Reached.IMPORTED_AFTER_ENABLING);
         }
         List<ImportedKey> keys = Stream.of(ksk, zsk)
-                .map(key -> new ImportedKey(key.key(), start == Start.PUBLIC_KEYS ? null : key))
+                .map(key -> new ImportedKey(key.key(), onlyPublic ? null : key))
                 .toList();
         store(KeyRequests.importKeys(enabledFirst ? ring : null, APEX, settings, keys, wallClock(), generator));
         lead(/* mayCrash= */ false);
@@ -235,6 +242,11 @@ final class RolloverWorld {
     private void tick(boolean faults) {
         boolean idle = status != null && status.waitingFor() == RolloverStatus.WaitingFor.NOTHING;
         long pause = idle && chance(0.5) ? random.nextLong(1, 20 * DAY) : upTo(2 * DAY);
+        if (hasty && ticksInGeneration++ < 12) {
+            pause = upTo(100);
+        } else if (hasty && isWaiting()) {
+            pause = DAY;
+        }
         if (status != null && status.untilEpochSecond() > wallClock()) {
             pause = Math.min(pause, status.untilEpochSecond() - wallClock());
         }
@@ -249,6 +261,9 @@ final class RolloverWorld {
         lead(faults);
         if (ring.state().phase() == KeyPhase.UNSIGNED) {
             delegate();
+            if (faults && hasty && chance(0.1)) {
+                store(KeyRequests.sign(ring, wallClock(), generator));
+            }
         }
         serve(now);
         if (now >= registryIdleUntil && chance(0.7)) {
@@ -263,7 +278,9 @@ final class RolloverWorld {
         long from = now;
         now += seconds;
         for (Host node : nodes) {
-            if (from < node.downUntil && node.downUntil <= now && node.generation < ring.state().generation()) {
+            if (from < node.downUntil
+                    && node.downUntil <= now
+                    && node.generation < ring.state().generation()) {
                 reached.add(Reached.NODE_RESTARTED_WITH_OLDER_KEYS);
             }
         }
@@ -302,7 +319,9 @@ final class RolloverWorld {
             if (now >= Math.max(node.lagsUntil, Math.max(node.cutOffUntil, node.downUntil)) && chance(0.9)) {
                 load(node);
             }
-            if (now < node.cutOffUntil && now >= node.downUntil && node.generation < ring.state().generation()) {
+            if (now < node.cutOffUntil
+                    && now >= node.downUntil
+                    && node.generation < ring.state().generation()) {
                 reached.add(Reached.CUT_OFF_NODE_SERVED_OLDER_KEYS);
             }
         }
@@ -386,7 +405,9 @@ final class RolloverWorld {
         reach(Reached.SCHEDULED_ROLLOVER, rolls && !old.rollRequested());
         reach(Reached.ROLLOVER_WITHOUT_THE_SETTING, rolls && !enabled);
         reach(Reached.UNSIGNED, next.phase() == KeyPhase.UNSIGNED);
-        reach(Reached.UNSIGNED_DURING_A_ROLLOVER, next.phase() == KeyPhase.UNSIGNED && old.keys().size() > 1);
+        reach(
+                Reached.UNSIGNED_DURING_A_ROLLOVER,
+                next.phase() == KeyPhase.UNSIGNED && old.keys().size() > 1);
         reach(Reached.SIGNED_AGAIN, old.phase() == KeyPhase.UNSIGNED);
         if (old.phase() == KeyPhase.SWITCHING && next.phase() == KeyPhase.ACTIVE && !mayBeInsecure) {
             KeyEntry first = old.keys().getFirst();
@@ -399,8 +420,10 @@ final class RolloverWorld {
     private void store(KeyRing next) {
         KeyState state = next.state();
         if (state.generation() != ring.state().generation()) {
+            ticksInGeneration = 0;
             note("generation " + state.generation() + ": " + state.phase() + (state.unsigning() ? ", unsigning" : "")
-                    + " " + FakeKeys.tags(state.keysThat(_ -> true)) + " " + state.waiting().longest());
+                    + " " + FakeKeys.tags(state.keysThat(_ -> true)) + " "
+                    + state.waiting().longest());
         }
         for (DnsKey key : state.keysThat(entry -> !keysByRecord.containsValue(entry.key()))) {
             keysByRecord.put(key.ds(APEX).toString(), key);
@@ -482,6 +505,7 @@ final class RolloverWorld {
 
     private void changeDs(Set<DnsKey> keys) {
         if (!keys.equals(parents.getFirst().ds)) {
+            ticksInGeneration = 0;
             note("DS " + FakeKeys.tags(keys));
             parents.getFirst().ds = keys;
         }
