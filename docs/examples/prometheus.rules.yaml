@@ -26,6 +26,19 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} reports {{ $labels.host }} down at site {{ $labels.site }}"
           do: "Run headgate dns explain {{ $labels.host }} ADDRESS for the reason."
+      - alert: HeadgateSecondaryLags
+        expr: min by (job, zone, secondary) (headgate_dns_secondary_lag_seconds) > 300
+        labels: { severity: ticket }
+        annotations:
+          summary: "The secondary {{ $labels.secondary }} has not had the serial of {{ $labels.zone }} for five minutes"
+          do: "Run headgate status for the reason. Drains do not reach that secondary's clients."
+      - alert: HeadgateTransfersOutOfDate
+        expr: headgate_dns_transfer_current == 0
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} does not transfer the records that it serves for {{ $labels.zone }}"
+          do: "Run headgate status for the reason."
       - alert: HeadgateWriterProblem
         expr: headgate_writer_problem == 1
         for: 2m

@@ -39,6 +39,7 @@ import io.headgate.node.sql.SqlProblems;
 import io.headgate.node.stats.StatsComponent;
 import io.headgate.node.tables.NodeTables;
 import io.headgate.node.tail.TailComponent;
+import io.headgate.node.transfer.TransferComponent;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.health.HealthFeed;
 import io.headgate.proxy.l4.UdpSessionHandover;
@@ -130,7 +131,8 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             components.add(new TracingComponent(context, System.getenv()));
             dns = components.add(
                     new DnsNode(context.workers(), context.name(), proxy.health(), events, context.tasks()));
-            components.add(new CertificateComponent(context, dns::publishChallenges));
+            var transfers = components.add(new TransferComponent(context, dns));
+            components.add(new CertificateComponent(context, transfers));
             components.add(
                     new QuicKeyComponent(proxy, context.data().resolve("quic").resolve(context.stateName() + ".key")));
             components.add(new SessionTicketComponent(context, InstantSource.system()));

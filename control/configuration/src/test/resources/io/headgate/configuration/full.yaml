@@ -127,6 +127,11 @@ dns:
         legacy: { DNAME: example.net }
     example.org:
       file: example.org.zone
+      transfers:
+        provider:
+          allow: [203.0.113.0/28]
+          tsig: { name: transfer, algorithm: hmac-sha512, secret-file: eab.key }
+          notify: [203.0.113.7]
     2.0.192.in-addr.arpa:
       name-servers: [ns1.example.com]
       records:

@@ -54,6 +54,8 @@ public record NodeEvent(long id, Instant time, Kind kind, String message, Sequen
         ANYCAST,
         /** A site went up or down for a host, as DNS has it. */
         SITE,
+        /** A zone gets a serial or is transferred, a transfer is rejected, or a secondary lags. */
+        TRANSFER,
         /** A measured DNS map is published, rejected, frozen or rolled back. */
         MAP,
         /** An endpoint failed too often in a row and is out of use. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.headgate.cache.node.CacheRow;
 import io.headgate.component.NodeComponent;
 import io.headgate.component.StatusRows;
+import io.headgate.dns.transfer.SecondaryTracker;
 import io.headgate.drill.run.ReadinessStatus;
 import io.headgate.fleet.config.ConfigEditor;
 import io.headgate.fleet.membership.SharedConfigRow;
@@ -21,6 +22,8 @@ import io.headgate.node.status.AccessLogRow;
 import io.headgate.node.status.ConsoleRow;
 import io.headgate.node.status.NodeStatus;
 import io.headgate.node.status.TailRow;
+import io.headgate.node.transfer.SecondaryRow;
+import io.headgate.node.transfer.TransferRow;
 import io.headgate.node.warmup.WarmUpRow;
 import io.headgate.process.JvmRow;
 import io.headgate.ratelimit.share.ShareSyncRow;
@@ -234,6 +237,11 @@ final class MetricsTest {
                         AnycastRow.RELATION,
                         new AnycastRow("192.0.2.10", /* isAnnounced= */ true, 1L, /* problem= */ null));
                 status.put(MeasuredMapRow.RELATION, measuredMap());
+                status.put(TransferRow.RELATION, new TransferRow("example.com", 7L, 1, 0, 0, null));
+                status.put(
+                        SecondaryRow.RELATION,
+                        new SecondaryRow(
+                                "example.com", "a", "192.0.2.7:53", SecondaryTracker.State.CURRENT, 7L, 0L, null));
                 status.put(RolloutRow.RELATION, new RolloutRow(abortedRollout(), /* isCandidate= */ false, 0));
                 status.put(SiteStatusRow.RELATION, new SiteStatusRow("east", 1, /* drainedBy= */ null));
 

@@ -10,6 +10,7 @@ import io.headgate.console.pages.ConsolePage;
 import io.headgate.server.console.ConsoleClient.Page;
 import io.headgate.server.testing.LiveCommand;
 import io.headgate.testkit.Await;
+import io.headgate.testkit.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -521,6 +522,30 @@ class ConsolePagesTest {
         fleet.headgate("drill", "writer", "ledger", "--set", "west", "--yes");
         assertThat(admin.await("overview", "ledger west east-1").text()).doesNotContain("ledger east");
         fleet.headgate("rollback", before);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void theOverviewShowsASecondaryThatDoesNotRespond() throws Exception {
+        String before = revision();
+        String secondary = "127.0.0.1:" + FreePorts.next();
+        fleet.apply("""
+            dns:
+              bind: ["127.0.0.1:3"]
+              zones:
+                example.com:
+                  name-servers: [ns.example.net]
+                  transfers: { backup: { allow: [127.0.0.1], notify: ["%s"] } }
+              maps:
+                world: { measured: {} }
+                trial: { measured: { shadow: true } }
+            """.formatted(secondary), "Add a secondary");
+        try {
+            assertThat(admin.await("overview", "nothing listens on that port").text())
+                    .contains("DNS secondaries", secondary, "unknown");
+        } finally {
+            fleet.headgate("rollback", before);
+        }
     }
 
     /** Waits for the console to poll the store again. */

@@ -37,6 +37,7 @@ import io.headgate.fleet.config.ConfigEditor.Attribution;
 import io.headgate.fleet.config.ConfigEditor.EditRequest;
 import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.config.ConfigRevision;
+import io.headgate.fleet.leader.LeaderLease;
 import io.headgate.fleet.membership.LocalConfigCopy;
 import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.membership.WriterFollower;
@@ -74,6 +75,7 @@ import io.headgate.rollout.state.RolloutRequest;
 import io.headgate.server.testing.EventCluster;
 import io.headgate.server.testing.LiveCommand;
 import io.headgate.server.testing.RunningNode;
+import io.headgate.server.transfer.TransferFleet;
 import io.headgate.steering.store.MapDirectory;
 import io.headgate.steering.store.MapDraft;
 import io.headgate.steering.store.MapHead;
@@ -168,6 +170,13 @@ class CoordinationTableTest {
                             > 0;
                 case SERVE_MAP -> servesMap();
                 case PUBLISH_MAP -> new MapRepository(store, "world").setFreeze(StoredMapHead.ABSENT, MapHead.NONE);
+                case TRANSFER_ZONE -> {
+                    try (var fleet = new TransferFleet(folder)) {
+                        yield fleet.transfersWithoutTheStore();
+                    }
+                }
+                // A serial is written under this lease.
+                case ASSIGN_SERIAL -> LeaderLease.tryAcquire(store, "zone-serials", "a", 1, Instant.EPOCH) != null;
                 case ADMIT -> admits();
                 case DIVIDE -> divides(store);
                 case COUNT -> counts(store);

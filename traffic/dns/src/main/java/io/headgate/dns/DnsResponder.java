@@ -24,9 +24,6 @@ public final class DnsResponder {
     public static final int TCP_OCTETS = QueryParser.MAX_MESSAGE_OCTETS;
 
     private static final int TYPE_TKEY = 249;
-    private static final int TYPE_TSIG = 250;
-    private static final int TYPE_IXFR = 251;
-    private static final int TYPE_AXFR = 252;
     private static final int TYPE_MAILB = 253;
     private static final int TYPE_MAILA = 254;
     private static final int CLASS_IN = 1;
@@ -71,6 +68,9 @@ public final class DnsResponder {
 
     /** Whether the response has the composer's records. */
     private boolean isComposed;
+
+    /** Whether the last message is a well-formed query. */
+    private boolean isQuestion;
 
     private @Nullable ExtendedDnsError error;
     private QueryOutcome outcome = QueryOutcome.DROPPED;
@@ -171,6 +171,24 @@ public final class DnsResponder {
         return outcome;
     }
 
+    /**
+     * Returns whether the last query requests a zone transfer or has a TSIG record. Its response refuses the first and
+     * ignores the second, so a server with transfers has to replace it.
+     */
+    public boolean isFromSecondary() {
+        return isQuestion && (query.hasTsig() || isTransfer(query.type()));
+    }
+
+    /** Records that the caller has replaced the last response by a complete one with this outcome. */
+    public void replaced(QueryOutcome replacement) {
+        outcome = replacement;
+        isComposed = false;
+    }
+
+    private static boolean isTransfer(int type) {
+        return type == QueryParser.TYPE_AXFR || type == QueryParser.TYPE_IXFR;
+    }
+
     /** Returns a copy of the last response if that lacks signatures, and must be completed to be sent; else null. */
     public @Nullable PendingResponse pending() {
         return isComposed ? composer.pending(at - message) : null;
@@ -200,6 +218,7 @@ public final class DnsResponder {
         isComposed = false;
         outcome = QueryOutcome.DROPPED;
         QueryParser.Verdict verdict = query.read(bytes, from, to);
+        isQuestion = verdict == QueryParser.Verdict.ASKS;
         if (verdict == QueryParser.Verdict.DROP) {
             return 0;
         }
@@ -244,12 +263,12 @@ public final class DnsResponder {
         int slot = type == DnsRecordType.DS.code() ? zones.findForDs(query.name) : zones.find(query.name);
         if (type == QueryParser.TYPE_OPT) {
             empty(RCODE_FORMAT_ERROR, QueryOutcome.FORMAT_ERROR);
-        } else if (type == TYPE_TKEY || type == TYPE_TSIG || type == TYPE_MAILB || type == TYPE_MAILA) {
+        } else if (type == TYPE_TKEY || type == QueryParser.TYPE_TSIG || type == TYPE_MAILB || type == TYPE_MAILA) {
             notSupported(RCODE_NOT_IMPLEMENTED, QueryOutcome.NOT_IMPLEMENTED);
         } else if (slot == ZoneSet.NONE) {
             error = ExtendedDnsError.NOT_AUTHORITATIVE;
             empty(RCODE_REFUSED, QueryOutcome.REFUSED);
-        } else if (type == TYPE_AXFR || type == TYPE_IXFR || (ofClass != CLASS_IN && ofClass != CLASS_ANY)) {
+        } else if (isTransfer(type) || (ofClass != CLASS_IN && ofClass != CLASS_ANY)) {
             notSupported(RCODE_REFUSED, QueryOutcome.REFUSED);
         } else if (admit(served.overlays().signed(slot), type)) {
             composer.begin(served, query, client, random, nowNanos, nowEpochSecond);

@@ -12,7 +12,7 @@ public enum QueryOutcome {
     REFERRAL,
     /** A cookie was all that was asked for. */
     COOKIE,
-    /** No zone of ours, another class, or a zone transfer. */
+    /** No zone of ours, another class, or a zone transfer that is not allowed. */
     REFUSED,
     /** Malformed. */
     FORMAT_ERROR,

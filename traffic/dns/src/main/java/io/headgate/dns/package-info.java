@@ -9,6 +9,7 @@
  *   <li>{@code dns.zone}: compiled zones and zone files.
  *   <li>{@code dns.map}: computes GeoDNS maps from measured latency and site capacity.
  *   <li>{@code dns.migration}: imports a zone from another server, and compares the answers of both.
+ *   <li>{@code dns.transfer}: outgoing zone transfers, their serials, NOTIFY and TSIG.
  *   <li>{@code dns.server}: UDP and TCP sockets and their event loops.
  * </ul>
  *
@@ -29,7 +30,7 @@
  *   <li><b>Valid after construction.</b> The constructors of records, zones and hosts report what is wrong and where.
  * </ul>
  *
- * <p>Not supported: zone transfers, dynamic updates and DNSSEC. A query that asks for DNSSEC gets the unsigned answer.
+ * <p>Not supported: dynamic updates and DNSSEC. A query that asks for DNSSEC gets the unsigned answer.
  *
  * <h2>Using a responder</h2>
  *

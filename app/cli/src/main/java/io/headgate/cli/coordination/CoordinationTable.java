@@ -76,6 +76,15 @@ public enum CoordinationTable {
             Needs.COMMITMENT,
             "one conditional transaction",
             "only on the side with a quorum; nodes keep their version"),
+    TRANSFER_ZONE(
+            "transfer a zone, notify its secondaries",
+            "the node's last version with a serial",
+            "continues, also after a restart; signatures are renewed"),
+    ASSIGN_SERIAL(
+            "give a changed zone its next serial",
+            Needs.COMMITMENT,
+            "one conditional transaction",
+            "only on the side with a quorum; others keep their version"),
     ADMIT(
             "admit a request under a global rate limit",
             "each node's leased share of the limit",
@@ -217,6 +226,9 @@ public enum CoordinationTable {
                 new StateGuarantee<>(StandardObjects.growingCounter(), "stays readable", (a, b) -> a <= b);
             case FOLLOW_WRITER ->
                 new StateGuarantee<>(StandardObjects.growingCounter(), "stays superseded", (a, b) -> a <= b);
+            case TRANSFER_ZONE ->
+                new StateGuarantee<>(StandardObjects.growingCounter(), "stays reached", (a, b) -> a <= b);
+            case ASSIGN_SERIAL -> ConsistencyModel.SEQUENTIAL.of(StandardObjects.log(3));
             case COUNT -> new StateGuarantee<>(StandardObjects.growingCounter(), "stays used", (a, b) -> a <= b);
             case READ -> ConsistencyModel.LINEARIZABLE.of(StandardObjects.register(2));
             case WRITE,

@@ -46,6 +46,8 @@ final class FleetAttention {
         attention.checkTasks();
         attention.items.addAll(CacheAttention.of(fleet));
         attention.items.addAll(TracingAttention.of(fleet));
+        attention.items.addAll(TransferAttention.of(
+                fleet.rows().rows("zone_transfers"), fleet.rows().rows("dns_secondaries")));
         return attention.items.stream().sorted(AttentionItem.WORST_FIRST).toList();
     }
 

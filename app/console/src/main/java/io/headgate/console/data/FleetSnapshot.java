@@ -32,6 +32,8 @@ public final class FleetSnapshot implements FleetData {
             "routes",
             "cache",
             "dns_sites",
+            "zone_transfers",
+            "dns_secondaries",
             "recent_errors",
             TrafficHistoryTables.CURRENT,
             TrafficHistoryTables.KEPT,

@@ -76,6 +76,7 @@ final class OverviewPage {
         return view.addUnlessEmpty(sites(request, fleet))
                 .addUnlessEmpty(writers(request, fleet))
                 .addUnlessEmpty(dns(fleet.dns()))
+                .addUnlessEmpty(secondaries(fleet))
                 .add(nodes(request, fleet))
                 .addUnlessEmpty(absentNodes(request, absent));
     }
@@ -294,6 +295,23 @@ final class OverviewPage {
                 .column("Policy", host -> Cell.of(host.text("policy")))
                 .column("Clients go to", host -> Cell.of(destinations(host)).withNote(host.text("outcome")))
                 .column("Sites", OverviewPage::dnsSites);
+    }
+
+    private static DataTable<RowGroup> secondaries(FleetSnapshot fleet) {
+        return new DataTable<>(
+                        "DNS secondaries", RowGroup.of(fleet.rows().rows("dns_secondaries"), "zone", "secondary"))
+                .keyedBy(server -> server.text("zone") + " " + server.text("secondary"))
+                .column("Zone", server -> Cell.of(server.text("zone")))
+                .column("Secondary", server -> Cell.of(server.text("secondary")).withNote(server.text("name")))
+                .column("State", OverviewPage::secondaryState);
+    }
+
+    private static Cell secondaryState(RowGroup server) {
+        return server.rows().stream()
+                .filter(row -> row.has("problem"))
+                .findFirst()
+                .map(row -> Cell.badge(StatusLevel.WARNING, row.text("state")).withNote(row.text("problem")))
+                .orElseGet(() -> Cell.badge(StatusLevel.GOOD, server.text("state")));
     }
 
     private static String destinations(DataRow host) {

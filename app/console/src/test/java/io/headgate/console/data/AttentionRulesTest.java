@@ -398,4 +398,20 @@ class AttentionRulesTest {
         assertThat(HttpUrls.withoutSecrets("cannot fetch https://me:pw@id.example/keys?key=a.b: status 404"))
                 .isEqualTo("cannot fetch https://***@id.example/keys?***: status 404");
     }
+
+    @Test
+    void aSecondaryNeedsAttentionOnlyOnceItHasLaggedForAWhile() {
+        List<DataRow> secondaries = List.of(
+                row("problem", "zone", "a.test", "secondary", "192.0.2.7:53", "lag_seconds", 2),
+                row("problem lag_seconds", "zone", "a.test", "secondary", "192.0.2.8:53"),
+                row("problem", "zone", "a.test", "secondary", "192.0.2.9:53", "lag_seconds", 45));
+        List<DataRow> zones = List.of(
+                row("problem", "node", "east-1", "zone", "a.test"),
+                row("problem", "node", "west-1", "zone", "a.test", "problem", "differs"));
+
+        assertThat(TransferAttention.of(zones, secondaries))
+                .extracting(AttentionItem::title)
+                .containsExactly(
+                        "Transfers of a.test are out of date on west-1", "The secondary 192.0.2.9:53 of a.test lags");
+    }
 }

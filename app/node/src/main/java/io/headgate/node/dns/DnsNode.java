@@ -25,6 +25,7 @@ import io.headgate.dns.server.DnsServer;
 import io.headgate.dns.server.DnsServerSettings;
 import io.headgate.dns.server.DnsTransport;
 import io.headgate.dns.server.SigningStats;
+import io.headgate.dns.server.ZoneTransfers;
 import io.headgate.dns.steering.LiveMap;
 import io.headgate.dns.steering.SiteStates;
 import io.headgate.dns.wire.DnsName;
@@ -112,6 +113,7 @@ public final class DnsNode implements NodeComponent {
     private Map<DnsName, ZoneKeys> keys = Map.of();
 
     private Map<DnsName, Long> serials = Map.of();
+    private @Nullable ZoneTransfers transfers;
 
     /** The live maps, kept likewise. Guarded by this object's lock. */
     private Map<String, LiveMap> maps = Map.of();
@@ -484,6 +486,18 @@ public final class DnsNode implements NodeComponent {
         return serving == null ? SigningStats.NONE : serving.server.signingStats();
     }
 
+    /** Serves secondaries through this when it returns; null refuses every transfer. Any thread. */
+    public synchronized void publishTransfers(@Nullable ZoneTransfers next) {
+        transfers = next;
+        publishKept();
+    }
+
+    /** Returns the data from which this node responds; null without DNS. Any thread. */
+    public @Nullable DnsSnapshot snapshot() {
+        Running serving = running;
+        return serving == null ? null : serving.server.snapshot();
+    }
+
     private synchronized void publishKept() {
         Running serving = running;
         if (serving != null) {
@@ -491,6 +505,7 @@ public final class DnsNode implements NodeComponent {
             serving.server.publishMaps(maps);
             serving.server.publishKeys(keys);
             serving.server.publishSerials(serials);
+            serving.server.publishTransfers(transfers);
         }
     }
 
@@ -505,8 +520,9 @@ public final class DnsNode implements NodeComponent {
             Map<InetSocketAddress, DnsListenerStats> listeners,
             SiteStates states,
             Map<DnsName, Map<String, SiteHealthTracker.View>> hosts,
-            Map<String, LiveMap> maps) {
-        static final Report NONE = new Report(Map.of(), SiteStates.ALL_UP, Map.of(), Map.of());
+            Map<String, LiveMap> maps,
+            Map<DnsName, Long> serials) {
+        static final Report NONE = new Report(Map.of(), SiteStates.ALL_UP, Map.of(), Map.of(), Map.of());
 
         /** @param configuration the configuration in force */
         DnsExplainer answers(Configuration configuration) {
@@ -542,7 +558,8 @@ public final class DnsNode implements NodeComponent {
                             serving.server.stats(),
                             serving.server.snapshot().states(),
                             ask(serving, serving.watch::views),
-                            serving.server.snapshot().maps());
+                            serving.server.snapshot().maps(),
+                            serving.server.snapshot().serials());
         } catch (CancellationException | RejectedExecutionException _) {
             return Report.NONE; // closed meanwhile
         }

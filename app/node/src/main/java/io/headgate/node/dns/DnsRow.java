@@ -15,10 +15,10 @@ import static io.headgate.telemetry.StatusColumn.text;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.DnsConfig;
 import io.headgate.configuration.model.DnsMapConfig;
-import io.headgate.configuration.model.ZoneConfig;
 import io.headgate.configuration.read.BoundAddresses;
 import io.headgate.dns.QueryOutcome;
 import io.headgate.dns.server.DnsListenerStats;
+import io.headgate.dns.zone.Zone;
 import io.headgate.telemetry.ColumnOutput.InScrape;
 import io.headgate.telemetry.Relation;
 import io.headgate.telemetry.RowCells;
@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 public record DnsRow(Configuration configuration, DnsConfig config, DnsNode.Report report) {
     /** An address that answers. */
     private record Bound(String bind, DnsListenerStats counted) {}
+
+    private record ServedZone(Zone zone, long serial) {}
 
     private static final InScrape QUERIES = counter("headgate_dns_queries_total")
             .saying("DNS queries by transport (udp, tcp) and outcome (answer, no-data, name-error, referral,"
@@ -105,7 +107,7 @@ public record DnsRow(Configuration configuration, DnsConfig config, DnsNode.Repo
                             row -> row.counted.timedOut(),
                             counter("headgate_dns_timeouts_total")));
 
-    private static final Relation<ZoneConfig> ZONES = Relation.<ZoneConfig>of("dnsZone")
+    private static final Relation<ServedZone> ZONES = Relation.<ServedZone>of("dnsZone")
             .labelled("zone", DnsRow::apex)
             .with(
                     text("name", "The name of the zone.", DnsRow::apex, shown("ZONE")),
@@ -113,7 +115,7 @@ public record DnsRow(Configuration configuration, DnsConfig config, DnsNode.Repo
                     count(
                             "serial",
                             "The zone's SOA serial number.",
-                            row -> row.soa().serial(),
+                            ServedZone::serial,
                             gauge("headgate_dns_zone_serial"),
                             shown("SERIAL")),
                     count(
@@ -174,9 +176,18 @@ public record DnsRow(Configuration configuration, DnsConfig config, DnsNode.Repo
     public static final Relation<DnsRow> RELATION = Relation.<DnsRow>of("dns")
             .with(
                     rows("addresses", "DNS listen addresses.", ADDRESSES, DnsRow::addresses),
-                    rows("zones", "Zones that DNS serves.", ZONES, row -> row.config.zones()),
+                    rows("zones", "Zones that DNS serves.", ZONES, DnsRow::zones),
                     rows("maps", "GeoDNS maps from client networks to sites.", MAPS, row -> row.config.maps()),
                     rows("hosts", "Hosts with a DNS policy, and their state at each site.", HOSTS, DnsRow::hosts));
+
+    private List<ServedZone> zones() {
+        return config.zones().stream()
+                .map(each -> new ServedZone(
+                        each.zone(),
+                        report.serials()
+                                .getOrDefault(each.zone().apex(), each.soa().serial())))
+                .toList();
+    }
 
     /** Null if no DNS is configured. */
     static @Nullable DnsRow of(Configuration configuration, DnsNode.Report report) {
@@ -197,7 +208,7 @@ public record DnsRow(Configuration configuration, DnsConfig config, DnsNode.Repo
                 .toList();
     }
 
-    private static String apex(ZoneConfig zone) {
+    private static String apex(ServedZone zone) {
         return zone.zone().apex().withoutDot();
     }
 

@@ -39,6 +39,8 @@ import io.headgate.node.sites.SiteStatusRow;
 import io.headgate.node.sites.WriterRow;
 import io.headgate.node.sql.SqlRow;
 import io.headgate.node.status.NodeState.Phase;
+import io.headgate.node.transfer.SecondaryRow;
+import io.headgate.node.transfer.TransferRow;
 import io.headgate.node.warmup.WarmUpRow;
 import io.headgate.process.BuildInfo;
 import io.headgate.proxy.stats.ProxyStats;
@@ -289,6 +291,8 @@ public record NodeStatus(
                             AccessLogDestinationRow.RELATION),
                     reportedPart("tracing", "Export of spans; null without tracing.", TracingRow.RELATION),
                     reportedPart("dns", "DNS server status; null if the node serves no DNS.", DnsRow.RELATION),
+                    reportedRows("zoneTransfers", "Zones that secondaries may transfer.", TransferRow.RELATION),
+                    reportedRows("dnsSecondaries", "The notified secondaries of each zone.", SecondaryRow.RELATION),
                     reportedRows("measuredMaps", "Measured DNS maps, in configuration order.", MeasuredMapRow.RELATION),
                     reportedPart("sql", "SQL listener status; null if the node has no SQL listener.", SqlRow.RELATION),
                     reportedPart(

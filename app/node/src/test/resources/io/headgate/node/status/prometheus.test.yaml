@@ -53,6 +53,21 @@ tests:
           - { labels: '{alertname="HeadgateServingStale",route="down"}', value: 1 }
           - { labels: '{alertname="HeadgateCacheDiskFailing"}', value: 1 }
 
+  - name: a secondary that lags for every node rings, and so does a node that transfers old records
+    interval: 1m
+    input_series:
+      - { series: 'headgate_dns_secondary_lag_seconds{job="headgate",instance="a",zone="z",secondary="dead"}', values: 0+60x9 }
+      - { series: 'headgate_dns_secondary_lag_seconds{job="headgate",instance="a",zone="z",secondary="fine"}', values: 0+60x9 }
+      - { series: 'headgate_dns_secondary_lag_seconds{job="headgate",instance="b",zone="z",secondary="fine"}', values: 0x9 }
+      - { series: 'headgate_dns_transfer_current{job="headgate",instance="a",zone="z"}', values: 0x9 }
+      - { series: 'headgate_dns_transfer_current{job="headgate",instance="b",zone="z"}', values: 1 0 1x7 }
+    promql_expr_test:
+      - expr: count by (alertname, instance, secondary) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples:
+          - { labels: '{alertname="HeadgateSecondaryLags",secondary="dead"}', value: 1 }
+          - { labels: '{alertname="HeadgateTransfersOutOfDate",instance="a"}', value: 1 }
+
   - name: a missing or differing writer rings, and the moment between a fence and a promotion does not
     interval: 1m
     input_series:

@@ -22,7 +22,7 @@ public record SoaConfig(
         int expireSeconds,
         int negativeTtlSeconds) {
 
-    // There are no zone transfers, so these three values only need to satisfy zone checkers (RFC 1912, RIPE-203).
+    // Only secondaries use these three. The values are within the ranges of RFC 1912 and RIPE-203.
     public static final int DEFAULT_REFRESH_SECONDS = 7_200;
     public static final int DEFAULT_RETRY_SECONDS = 900;
     public static final int DEFAULT_EXPIRE_SECONDS = 1_209_600;

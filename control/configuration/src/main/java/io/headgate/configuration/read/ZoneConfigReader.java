@@ -11,9 +11,11 @@ import io.headgate.configuration.yaml.YamlSection;
 import io.headgate.configuration.yaml.YamlValue;
 import io.headgate.configuration.yaml.YamlValue.Named;
 import io.headgate.configuration.zone.RecordWarningLocator;
+import io.headgate.configuration.zone.TransferReader;
 import io.headgate.configuration.zone.ZoneNameReader;
 import io.headgate.configuration.zone.ZoneWarnings;
 import io.headgate.dns.steering.SteeredHost;
+import io.headgate.dns.transfer.TransferPolicy;
 import io.headgate.dns.wire.DnsName;
 import io.headgate.dns.wire.RecordData;
 import io.headgate.dns.wire.ResourceRecord;
@@ -90,6 +92,8 @@ final class ZoneConfigReader {
         SoaConfig soa = section.object("soa", this::soa);
         var reader = new DnsRecordsReader(names, ttlSeconds);
         List<ResourceRecord> records = section.read("records", List.of(), reader::read);
+        YamlValue secondaries = section.find("transfers");
+        TransferPolicy transfers = secondaries == null ? null : transfers(secondaries, section);
         if (servers == null || soa == null || (servers.isEmpty() && path == null)) {
             return null;
         }
@@ -123,7 +127,14 @@ final class ZoneConfigReader {
             var written = new RecordWarningLocator(names, place, reader::places);
             warnings.add(zone, file == null ? written::warn : written::warnOfFile);
         }
-        return new ZoneConfig(entry.keyAt(), compiled.soa(), ttlSeconds, zone, path);
+        return new ZoneConfig(entry.keyAt(), compiled.soa(), ttlSeconds, zone, path, transfers);
+    }
+
+    private @Nullable TransferPolicy transfers(YamlValue value, YamlSection zone) {
+        YamlValue soa = zone.find("soa");
+        boolean isShared = files.isFromOthers() || files.missing() == ReferencedFiles.Missing.ELSEWHERE;
+        return new TransferReader(new ReferencedCertificateFiles(files), isShared)
+                .read(value, hosts, soa == null ? null : soa.peek("serial"), zone.has(FILE));
     }
 
     private @Nullable List<DnsName> servers(YamlValue value) {
@@ -174,7 +185,7 @@ final class ZoneConfigReader {
 
     /**
      * A serial number that is the same on all nodes that serve the same records, and another one after a change. It
-     * does not rise, which only secondaries would need.
+     * does not rise; a zone with transfers is served with one that does.
      */
     private static long digest(Sources sources) {
         var digest = new CRC32();

@@ -1,4 +1,4 @@
-/** The names, generated records and warnings of a configured DNS zone. */
+/** The names, generated records, transfers and warnings of a configured DNS zone. */
 @NullMarked
 package io.headgate.configuration.zone;
 

@@ -569,6 +569,8 @@ public final class ConfigEditor {
                 difference.written().keySet());
         EditChecks.checkCanaries(
                 repository, valid.configuration(), difference.written().keySet());
+        EditChecks.checkTransfers(
+                repository, valid.configuration(), difference.written().keySet());
         EditChecks.checkTracing(
                 repository, valid.configuration(), difference.written().keySet());
         EditChecks.checkSpendBudget(

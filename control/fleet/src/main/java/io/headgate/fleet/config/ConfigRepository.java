@@ -42,9 +42,13 @@ public final class ConfigRepository {
     /**
      * Nodes report this level. Level 1 has endpoint drains and the system tables that the console reads, level 2 data
      * stores, level 3 carried files, level 4 staged rollouts, level 5 gradual returns and the load of sites, level 6
-     * tracing, level 7 forecasts that spend their budget, level 8 the response cache, and level 9 HTTP/3.
+     * tracing, level 7 forecasts that spend their budget, level 8 the response cache, level 9 HTTP/3, and level
+     * 10 DNSSEC and zone transfers.
      */
-    public static final int FEATURE_LEVEL = 9;
+    public static final int FEATURE_LEVEL = 10;
+
+    /** The first {@link #FEATURE_LEVEL} with DNSSEC and zone transfers. */
+    public static final int DNSSEC_LEVEL = 10;
 
     /** The first {@link #FEATURE_LEVEL} with gradual returns and the load of sites. */
     public static final int STEERING_LEVEL = 5;
@@ -54,6 +58,9 @@ public final class ConfigRepository {
 
     /** The prefix of the keys that direct rollouts. {@link #CHANGES} includes them, so they must change rarely. */
     public static final String ROLLOUT_ROOT = ConfigStoreKeys.ROOT + "rollout/";
+
+    /** The prefix of keys that only wake the nodes, through {@link #CHANGES}. Their values have no meaning. */
+    public static final String NOTICE_ROOT = ConfigStoreKeys.ROOT + "notice/";
 
     /** The watch for future revisions. {@link WatchUpdate#of} converts its events. */
     public static final WatchRequest CHANGES = new WatchRequest(

@@ -4,6 +4,7 @@ import io.headgate.configuration.cache.CacheConfig;
 import io.headgate.configuration.datastore.DataStoreConfig;
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.DnsConfig;
 import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.configuration.tracing.TracingConfig;
@@ -125,6 +126,16 @@ final class EditChecks {
                         .anyMatch(host -> host != null && hasCacheKey(host.value()));
         if (isWritten) {
             requireOfAllNodes(repository, NodeCapabilities::readsCache, "cache cannot be set");
+        }
+    }
+
+    /** @throws ConfigRejectedException if a written zone has the key {@code transfers}, and a node cannot read it */
+    static void checkTransfers(ConfigRepository repository, Configuration next, Set<ConfigObjectId> written) {
+        DnsConfig dns = next.dns();
+        if (dns != null
+                && written.stream().anyMatch(id -> id.kind().equals("dns"))
+                && dns.zones().stream().anyMatch(zone -> zone.transfers() != null)) {
+            requireOfAllNodes(repository, NodeCapabilities::readsDnssec, "transfers cannot be set");
         }
     }
 

@@ -61,6 +61,10 @@ record NodeCapabilities(
         return featureLevel != null && featureLevel >= 9;
     }
 
+    boolean readsDnssec() {
+        return featureLevel != null && featureLevel >= ConfigRepository.DNSSEC_LEVEL;
+    }
+
     boolean readsCarriedFiles() {
         return featureLevel != null && featureLevel >= 3;
     }

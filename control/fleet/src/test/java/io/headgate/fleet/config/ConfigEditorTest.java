@@ -536,6 +536,22 @@ class ConfigEditorTest {
     }
 
     @Test
+    void transfersAreSharedOnlyWhenEveryNodeReadsThem() {
+        apply(FRONT);
+        NodeReport old = NodeReport.builder("old", "id").featureLevel(9).build();
+        store.put(old.key(), old.value());
+        String change = """
+                dns:
+                  bind: ["127.0.0.1:53"]
+                  zones: { example.com: { name-servers: [ns.example.net], transfers: { a: { allow: [192.0.2.7] } } } }
+                """;
+
+        assertThatThrownBy(() -> apply(change)).hasMessageContaining("transfers cannot be set while");
+        store.delete(KeyRange.of(old.key()));
+        assertThat(apply(change).after().number()).isEqualTo(2);
+    }
+
+    @Test
     void theCacheIsSharedOnlyWhenEveryNodeReadsItAndCanBeRolledBack() {
         apply(FRONT);
         NodeReport old = NodeReport.builder("old", "id").featureLevel(7).build();

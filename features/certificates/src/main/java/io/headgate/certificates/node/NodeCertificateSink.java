@@ -85,6 +85,13 @@ final class NodeCertificateSink implements CertificateSink {
     }
 
     @Override
+    public boolean awaitsSecondaries(Challenge challenge) {
+        return challenge.type() == ChallengeType.DNS_01
+                && !dns.secondariesWithout(ChallengeResponses.dnsValue(challenge))
+                        .isEmpty();
+    }
+
+    @Override
     public synchronized void forget(Challenge challenge) {
         challenges.remove(challenge);
         switch (challenge.type()) {

@@ -15,6 +15,11 @@ public interface CertificateSink {
     /** Answers a challenge from now on. */
     void answer(Challenge challenge);
 
+    /** Returns whether a DNS secondary, which a CA may query too, is not yet known to answer a challenge. */
+    default boolean awaitsSecondaries(Challenge challenge) {
+        return false;
+    }
+
     /** Stops answering a challenge. */
     void forget(Challenge challenge);
 

@@ -41,6 +41,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class OrderFlow {
     private static final Duration NODES_TIMEOUT = Duration.ofSeconds(30);
+
+    /** The wait for DNS secondaries. Validation follows anyway, so that a dead one cannot stop renewals. */
+    private static final Duration SECONDARIES_TIMEOUT = Duration.ofMinutes(1);
+
     /** The time that the CA has to validate a challenge or to issue the certificate. */
     private static final Duration CA_TIMEOUT = Duration.ofMinutes(10);
 
@@ -59,6 +63,7 @@ final class OrderFlow {
     private final OrderPlanner planner;
     private final OrderJournal journal;
     private final OnDemandCheck onDemandCheck;
+    private final CertificateSink sink;
     private final RandomGenerator random;
 
     /** The start of the current wait for the nodes or the CA. */
@@ -75,6 +80,7 @@ final class OrderFlow {
             Inventory inventory,
             OrderPlanner planner,
             OnDemandCheck onDemandCheck,
+            CertificateSink sink,
             RandomGenerator random) {
         this.task = task;
         this.managed = managed;
@@ -84,6 +90,7 @@ final class OrderFlow {
         this.planner = planner;
         this.journal = new OrderJournal(task, managed, inventory, planner, random);
         this.onDemandCheck = onDemandCheck;
+        this.sink = sink;
         this.random = random;
     }
 
@@ -284,7 +291,7 @@ final class OrderFlow {
                 },
                 progress -> {
                     if (progress.behind().isEmpty()) {
-                        validate(account, challenge);
+                        awaitSecondaries(account, challenge);
                     } else if (waited().compareTo(NODES_TIMEOUT) < 0) {
                         task.sleep(pollDelay(), () -> awaitNodes(account, challenge, progress.version()));
                     } else if (isOverdue()) {
@@ -295,6 +302,14 @@ final class OrderFlow {
                     }
                 },
                 journal::postpone);
+    }
+
+    private void awaitSecondaries(Account account, Challenge challenge) {
+        if (sink.awaitsSecondaries(challenge) && waited().compareTo(SECONDARIES_TIMEOUT) < 0) {
+            task.sleep(pollDelay(), () -> awaitSecondaries(account, challenge));
+        } else {
+            validate(account, challenge);
+        }
     }
 
     private boolean isOverdue() {

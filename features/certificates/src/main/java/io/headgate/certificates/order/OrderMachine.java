@@ -42,6 +42,7 @@ final class OrderMachine {
     private final CertificateRows rows = new CertificateRows(inventory, planner);
     private final WorkAgenda agenda = new WorkAgenda();
     private final ServedNames served;
+    private final CertificateSink sink;
     private final MaintenanceJobs maintenance;
     private final RandomGenerator random;
     /** By subject; empty unless this node leads. */
@@ -67,6 +68,7 @@ final class OrderMachine {
 
     OrderMachine(CertificateSink sink, RandomGenerator random) {
         this.served = new ServedNames(inventory, sink);
+        this.sink = sink;
         this.maintenance = new MaintenanceJobs(inventory, random);
         this.random = random;
     }
@@ -284,7 +286,7 @@ final class OrderMachine {
             case ACCEPT_RENEWAL_REQUEST -> maintenance.acceptRenewalRequest(task, managed(task));
             case REVOKE -> maintenance.revoke(task, managed(task));
             case POLL_RENEWAL_INFO -> maintenance.pollRenewalInfo(task, managed(task));
-            case ORDER -> new OrderFlow(task, managed(task), inventory, planner, onDemandCheck, random).start();
+            case ORDER -> new OrderFlow(task, managed(task), inventory, planner, onDemandCheck, sink, random).start();
         }
     }
 

@@ -205,6 +205,7 @@ final class OrderWorld {
         final SortedMap<String, IssuedCertificate> served = new TreeMap<>();
         final Set<Challenge> challenges = new HashSet<>();
         final List<String> failed = new ArrayList<>();
+        boolean hasLaggingSecondary;
 
         private final String nodeName;
         private @Nullable MemoryStorage storage;
@@ -214,6 +215,11 @@ final class OrderWorld {
 
         Node(String nodeName) {
             this.nodeName = nodeName;
+        }
+
+        @Override
+        public boolean awaitsSecondaries(Challenge challenge) {
+            return hasLaggingSecondary;
         }
 
         CertificateManager manager() {

@@ -88,6 +88,18 @@ class OrderingTest {
     }
 
     @Test
+    void validationWaitsForASecondaryButOnlyForAMinute() {
+        world.nodes.forEach(each -> each.hasLaggingSecondary = true);
+        world.configure(NAME);
+        world.run(Duration.ofSeconds(55));
+        assertThat(node.challenges).hasSize(1);
+        assertThat(ca.validations).isEmpty();
+
+        world.run(MINUTE);
+        assertThat(node.served).containsKey(NAME);
+    }
+
+    @Test
     void validationWaitsForEveryNodeAndTheStatusNamesThoseBehind() {
         node.storage().setLagging(true);
         world.configure(NAME);

@@ -3,7 +3,7 @@ package io.headgate.drill.report;
 /**
  * The result of checking, after a run, where one name server or node sends clients. Stored as JSON.
  *
- * @param server a node's name, or an address from the plan's {@code name-servers}
+ * @param server a node's name, or the address of a secondary or of one of the plan's {@code name-servers}
  * @param detail the observation, as a phrase that follows the server's name
  */
 public record RoutingCheck(String server, Status status, String detail) {

@@ -3,8 +3,10 @@ package io.headgate.drill.routing;
 import io.headgate.base.AddressText;
 import io.headgate.configuration.model.DnsConfig;
 import io.headgate.configuration.model.HostConfig;
+import io.headgate.configuration.model.ZoneConfig;
 import io.headgate.configuration.ties.WriterTies;
 import io.headgate.dns.steering.SteeredHost;
+import io.headgate.dns.wire.DnsName;
 import io.headgate.drill.plan.DrillPlan;
 import io.headgate.drill.plan.ProxyConfigSnapshot;
 import io.headgate.drill.report.RoutingCheck;
@@ -21,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -30,9 +33,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Checks, after a run, the plan's name servers and those of all nodes. Confined to one thread; blocks. */
+/** Checks, after a run, the name servers of the plan, the nodes and the secondaries. Confined to one thread; blocks. */
 public final class NameServerAudit {
     /** Time for a change to reach a node, also by gossip. */
     private static final Duration PROPAGATION = Duration.ofSeconds(10);
@@ -104,16 +108,16 @@ public final class NameServerAudit {
         Map<String, String> behind = new HashMap<>(expected.isEmpty() ? Map.of() : rollout.withoutDrain(drainedSite));
         plan.stores().keySet().forEach(name -> behind.putAll(rollout.withoutWriter(name, _ -> true)));
         behind.forEach((node, reason) -> checks.put(node, new RoutingCheck(node, Status.STALE, reason)));
-        if (!expected.isEmpty()) {
-            List<Thread> queries = probes().stream()
-                    .filter(probe -> !behind.containsKey(probe.server()))
-                    .map(probe -> Thread.ofVirtual()
-                            .name("drill-dns")
-                            .start(() -> checks.put(probe.server(), probe.check(expected))))
-                    .toList();
-            for (Thread query : queries) {
-                query.join();
+        List<Thread> queries = new ArrayList<>();
+        probes(expected).forEach((probe, answers) -> {
+            if (!behind.containsKey(probe.server())) {
+                queries.add(Thread.ofVirtual()
+                        .name("drill-dns")
+                        .start(() -> checks.put(probe.server(), probe.check(answers))));
             }
+        });
+        for (Thread query : queries) {
+            query.join();
         }
         return List.copyOf(checks.values());
     }
@@ -132,6 +136,40 @@ public final class NameServerAudit {
                     .ifPresent(expected::add);
         }
         return expected;
+    }
+
+    /** Returns the answers to check at each server. A secondary has only the zones that notify it. */
+    private Map<NameServerProbe, List<ExpectedAnswer>> probes(List<ExpectedAnswer> expected) {
+        Map<NameServerProbe, List<ExpectedAnswer>> probes = new HashMap<>();
+        if (!expected.isEmpty()) {
+            probes().forEach(probe -> probes.put(probe, expected));
+        }
+        Set<InetSocketAddress> known = new HashSet<>();
+        probes.keySet().forEach(probe -> known.addAll(probe.addresses()));
+        for (ExpectedAnswer answer : expected) {
+            secondaries(DnsName.parse(answer.name())).stream()
+                    .filter(address -> !known.contains(address))
+                    .map(address -> new NameServerProbe(AddressText.of(address), Origin.PLAN, List.of(address), ""))
+                    .forEach(probe -> probes.computeIfAbsent(probe, _ -> new ArrayList<>())
+                            .add(answer));
+        }
+        return probes;
+    }
+
+    /** A loopback address leads to a secondary only if the sites are on this machine. */
+    private List<InetSocketAddress> secondaries(DnsName name) {
+        DnsConfig dns = snapshot.configuration().dns();
+        boolean isHere = snapshot.addresses(drainedSite).stream().anyMatch(InetAddress::isLoopbackAddress);
+        return Stream.ofNullable(dns)
+                .flatMap(config -> config.zones().stream())
+                .filter(zone -> name.isWithin(zone.zone().apex()))
+                .max(Comparator.comparingInt(zone -> zone.zone().apex().length()))
+                .map(ZoneConfig::transfers)
+                .stream()
+                .flatMap(transfers -> transfers.groups().stream())
+                .flatMap(group -> group.notified().stream())
+                .filter(address -> isHere || !address.getAddress().isLoopbackAddress())
+                .toList();
     }
 
     private List<NameServerProbe> probes() {

@@ -30,7 +30,7 @@ record NameServerProbe(String server, Origin origin, List<InetSocketAddress> add
         REPORT,
         /** A node that no longer reports. */
         REGISTRY,
-        /** Any other entry of the plan's {@code name-servers}, which may be a caching resolver. */
+        /** A secondary, or any other entry of the plan's {@code name-servers}, which may be a caching resolver. */
         PLAN
     }
 

@@ -88,6 +88,21 @@ class NameServerAuditTest {
     }
 
     @Test
+    void theSecondariesOfAHostsZoneAreQueried() throws Exception {
+        String current = fleet.nameServer(WEST);
+        String stale = fleet.nameServer(EAST);
+        String transfers = "transfers: { a: { allow: [127.0.0.1], notify: %s } }";
+        String zones = "zones: { example.org: { name-servers: [ns.example.net], %s }, example.com: { %s,"
+                .formatted(
+                        transfers.formatted(Json.line(List.of(fleet.nameServer(null)))),
+                        transfers.formatted(Json.line(List.of(current, stale))));
+        fleet.apply(UNTIED.replace("zones: { example.com: {", zones));
+        fleet.drainEast(100);
+
+        assertThat(check()).containsExactlyInAnyOrder(current + " CURRENT", stale + " STALE");
+    }
+
+    @Test
     void theLoopbackAddressOfAnotherMachineIsNotQueried() throws Exception {
         fleet.apply(UNTIED.replace(WEST, "192.0.2.12"));
         fleet.drainEast(100);

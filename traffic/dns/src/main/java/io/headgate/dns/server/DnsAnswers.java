@@ -1,5 +1,6 @@
 package io.headgate.dns.server;
 
+import io.headgate.dns.DnsResponder;
 import io.headgate.dns.DnsSnapshot;
 import io.headgate.dns.dnssec.PendingResponse;
 import io.headgate.dns.steering.SiteStates;
@@ -17,6 +18,7 @@ final class DnsAnswers implements AutoCloseable {
 
     private volatile DnsSnapshot snapshot = DnsSnapshot.of(ZoneSet.of(List.of()), SiteStates.ALL_UP);
     private volatile @Nullable SigningPool signers;
+    private volatile @Nullable ZoneTransfers transfers;
 
     DnsAnswers(int signingThreads) {
         this.signingThreads = signingThreads;
@@ -37,6 +39,16 @@ final class DnsAnswers implements AutoCloseable {
         if (pool != null) {
             pool.snapshotChanged();
         }
+    }
+
+    void publishTransfers(@Nullable ZoneTransfers next) {
+        transfers = next;
+    }
+
+    /** Returns the object that has to replace a responder's last response; null if that stands. */
+    @Nullable
+    ZoneTransfers transfersFor(DnsResponder responder) {
+        return responder.isFromSecondary() ? transfers : null;
     }
 
     /** See {@link SigningPool#trySubmit}. */

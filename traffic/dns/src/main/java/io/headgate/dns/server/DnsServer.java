@@ -27,6 +27,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The authoritative DNS server: owns the event loops, a socket for each loop and address, and the snapshot from which
@@ -132,6 +133,11 @@ public final class DnsServer implements AutoCloseable {
     /** Serves these serial numbers from now on, also after the zones change: {@link DnsSnapshot#withSerials}. */
     public synchronized void publishSerials(Map<DnsName, Long> serials) {
         answers.publish(snapshot().withSerials(serials));
+    }
+
+    /** Passes requests for transfers, and queries with TSIG, to {@code transfers}; null refuses every transfer. */
+    public synchronized void publishTransfers(@Nullable ZoneTransfers transfers) {
+        answers.publishTransfers(transfers);
     }
 
     public SigningStats signingStats() {

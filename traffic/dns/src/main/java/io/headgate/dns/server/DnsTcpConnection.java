@@ -48,7 +48,7 @@ final class DnsTcpConnection extends ChannelInboundHandlerAdapter {
         FOR_QUERY,
         /** The rest of a query; that a part of it comes does not prolong it. */
         FOR_REST,
-        /** Room for responses, or the signatures of one. */
+        /** Room for responses, the signatures of one, or the next message of a transfer. */
         FOR_ROOM,
         /** The last octets to be sent, and then to be closed. */
         FOR_END
@@ -63,10 +63,11 @@ final class DnsTcpConnection extends ChannelInboundHandlerAdapter {
     /** Octets of {@link #held} beyond this connection's own. */
     private int shared;
 
-    /** Whether the next response is being signed. Later queries wait for it. */
-    private boolean isSigning;
+    /** Whether the next response is being signed, or is a zone transfer. Later queries wait for it. */
+    private boolean isDeferred;
 
-    private final Consumer<@Nullable ByteBuf> onSigned = this::onSigned;
+    private final Consumer<@Nullable ByteBuf> onCompleted = this::onCompleted;
+    private final Runnable onProgress = this::onProgress;
 
     private boolean inputEnded;
     private Waiting waiting = Waiting.FOR_FIRST_QUERY;
@@ -168,14 +169,14 @@ final class DnsTcpConnection extends ChannelInboundHandlerAdapter {
         boolean answered = false;
         ByteBuf all = held;
         while (all != null && hasRoom() && holdsMessage(all)) {
-            ByteBuf response = worker.answer(channel, all, all.readUnsignedShort(), stats, onSigned);
+            ByteBuf response = worker.answer(channel, all, all.readUnsignedShort(), stats, onCompleted, onProgress);
             if (response == null) {
                 end();
                 return;
             }
             answered = true;
-            isSigning = !response.isReadable();
-            if (!isSigning) {
+            isDeferred = !response.isReadable();
+            if (!isDeferred) {
                 channel.write(response, channel.voidPromise());
             }
         }
@@ -183,11 +184,11 @@ final class DnsTcpConnection extends ChannelInboundHandlerAdapter {
     }
 
     private boolean hasRoom() {
-        return channel.isWritable() && !isSigning;
+        return channel.isWritable() && !isDeferred;
     }
 
-    private void onSigned(@Nullable ByteBuf response) {
-        isSigning = false;
+    private void onCompleted(@Nullable ByteBuf response) {
+        isDeferred = false;
         if (response == null || !channel.isActive()) {
             ReferenceCountUtil.release(response);
             channel.close();
@@ -196,6 +197,12 @@ final class DnsTcpConnection extends ChannelInboundHandlerAdapter {
         channel.write(response, channel.voidPromise());
         answerHeld();
         channel.flush();
+    }
+
+    private void onProgress() {
+        if (waiting == Waiting.FOR_ROOM) {
+            await(Waiting.FOR_ROOM);
+        }
     }
 
     private static boolean holdsMessage(ByteBuf bytes) {

@@ -6,6 +6,7 @@ import io.headgate.dns.RecentQueries;
 import io.headgate.dns.ResponderSettings;
 import io.headgate.dns.dnssec.PendingResponse;
 import io.headgate.dns.steering.ClientAddress;
+import io.headgate.dns.transfer.TransferResponder;
 import io.headgate.dns.wire.OctetString;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -184,13 +185,20 @@ final class DnsTcpWorker {
     /**
      * Answers the message of {@code length} octets that {@code bytes} begins with, and moves behind it.
      *
-     * @param later gets the response on this loop if it has to be signed first, or null after a failure
+     * @param later gets the response on this loop if it has to be signed first, or the last message of a transfer; null
+     *     after a failure
+     * @param progress runs whenever a transfer has sent another message
      * @return the response with its length before it; an empty buffer if {@code later} gets it; null if the connection
      *     is to be closed instead
      */
     @Nullable
     ByteBuf answer(
-            Channel channel, ByteBuf bytes, int length, DnsListenerStats stats, Consumer<@Nullable ByteBuf> later) {
+            Channel channel,
+            ByteBuf bytes,
+            int length,
+            DnsListenerStats stats,
+            Consumer<@Nullable ByteBuf> later,
+            Runnable progress) {
         bytes.readBytes(query, 0, length);
         if (channel.remoteAddress() instanceof InetSocketAddress remote) {
             client.set(remote.getAddress().getAddress());
@@ -199,6 +207,13 @@ final class DnsTcpWorker {
         }
         responder.begin(answers.snapshot(), System.nanoTime(), System.currentTimeMillis() / 1_000);
         int octets = responder.respondTcp(query, 0, length, client, random.nextLong(), response, 0);
+        ZoneTransfers transfers = answers.transfersFor(responder);
+        if (transfers != null) {
+            var request = new TransferResponder.Request(query, length, ZoneTransfers.address(client), 0);
+            ByteBuf first = transfers.replaceTcp(request, responder, response, octets, channel, progress, later);
+            stats.tcp.add(responder.outcome());
+            return first;
+        }
         PendingResponse pending = responder.pending();
         boolean isDeferred = pending != null && trySign(pending, channel, later);
         if (pending != null && !isDeferred) {
@@ -218,7 +233,7 @@ final class DnsTcpWorker {
                         () -> later.accept(message == null ? null : framed(channel, message, message.length))));
     }
 
-    private static ByteBuf framed(Channel channel, byte[] message, int octets) {
+    static ByteBuf framed(Channel channel, byte[] message, int octets) {
         return channel.alloc()
                 .directBuffer(LENGTH_OCTETS + octets)
                 .writeShort(octets)

@@ -119,7 +119,11 @@ final class DnsUdpWorker {
     private int answer(int octets, DnsListenerStats stats) {
         stats.receivedBytes += octets;
         try {
-            return responder.respondUdp(query, 0, octets, client, random.nextLong(), response, 0);
+            int length = responder.respondUdp(query, 0, octets, client, random.nextLong(), response, 0);
+            ZoneTransfers transfers = length == 0 ? null : answers.transfersFor(responder);
+            return transfers == null
+                    ? length
+                    : transfers.replaceUdp(query, octets, client, responder, response, length);
         } catch (RuntimeException e) {
             if (stats.failures++ == 0) {
                 LOG.error("Failed to answer a DNS query; further failures are counted but not logged", e);

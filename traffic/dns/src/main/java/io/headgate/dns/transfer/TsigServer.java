@@ -66,6 +66,15 @@ public final class TsigServer {
         return error == 0 ? key : null;
     }
 
+    /** Returns why the request has no {@link #key}, for the log. */
+    String problem() {
+        return switch (error) {
+            case TsigRecord.BADKEY -> "the name or the algorithm of its TSIG key is unknown (BADKEY)";
+            case TsigRecord.BADTIME -> "its clock differs too much from this node's (BADTIME)";
+            default -> "its TSIG secret differs (BADSIG)";
+        };
+    }
+
     /** Returns the octets that {@link #sign} adds to a message. */
     public int addedOctets() {
         return request.withError(error, otherData(0)).octets(key == null ? 0 : key.algorithm().macOctets);

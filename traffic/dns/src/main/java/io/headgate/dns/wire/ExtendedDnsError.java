@@ -8,7 +8,7 @@ public final class ExtendedDnsError {
     /** The name is in no zone of ours. */
     public static final ExtendedDnsError NOT_AUTHORITATIVE = new ExtendedDnsError(20, "");
 
-    /** A zone transfer, another class, or another operation. */
+    /** A transfer of a zone without secondaries, another class, or another operation. */
     public static final ExtendedDnsError NOT_SUPPORTED = new ExtendedDnsError(21, "");
 
     /** The zone is signed, but this node lacks its keys. */

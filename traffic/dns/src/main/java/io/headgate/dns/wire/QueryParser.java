@@ -13,6 +13,8 @@ public final class QueryParser {
     public static final int HEADER_OCTETS = 12;
     public static final int TYPE_OPT = 41;
     public static final int TYPE_TSIG = 250;
+    public static final int TYPE_IXFR = 251;
+    public static final int TYPE_AXFR = 252;
     public static final int OPTION_NAME_SERVER = 3;
     public static final int OPTION_CLIENT_SUBNET = 8;
     public static final int OPTION_COOKIE = 10;
@@ -62,6 +64,7 @@ public final class QueryParser {
     private int questionEnd;
     private int type;
     private int questionClass;
+    private boolean tsig;
 
     private boolean edns;
     private int version;
@@ -94,6 +97,7 @@ public final class QueryParser {
         message = bytes;
         start = from;
         end = to;
+        tsig = false;
         edns = false;
         version = 0;
         dnssecOk = false;
@@ -113,13 +117,15 @@ public final class QueryParser {
             return Verdict.NOT_IMPLEMENTED;
         }
         int questions = u16(from + 4);
-        if (questions > 1 || u16(from + 6) != 0 || u16(from + 8) != 0) {
+        int authorities = u16(from + 8);
+        if (questions > 1 || u16(from + 6) != 0 || authorities > questions) {
             return Verdict.FORMAT_ERROR;
         }
         if (questions == 1 && !readQuestion()) {
             return Verdict.FORMAT_ERROR;
         }
-        if (!readAdditional(u16(from + 10))) {
+        // Only IXFR has a record in the authority section: the client's SOA (RFC 1995, section 3).
+        if ((authorities != 0 && type != TYPE_IXFR) || !readRecords(authorities, u16(from + 10))) {
             return Verdict.FORMAT_ERROR;
         }
         if (version != 0) {
@@ -176,13 +182,10 @@ public final class QueryParser {
         return true;
     }
 
-    /**
-     * Reads the records behind the question and finds the OPT record among them. Others, such as a signature, are left
-     * alone.
-     */
-    private boolean readAdditional(int count) {
+    /** Reads the records behind the question, and finds the OPT and TSIG records among them. */
+    private boolean readRecords(int authorities, int additionals) {
         int at = questionEnd;
-        for (int i = 0; i < count; i++) {
+        for (int i = -authorities; i < additionals; i++) {
             int name = at;
             at = skipName(at);
             if (at < 0 || at + LEAST_RECORD_OCTETS - 1 > end) {
@@ -195,13 +198,14 @@ public final class QueryParser {
                 return false;
             }
             if (recordType == TYPE_OPT) {
-                if (edns || at - name != 1) {
+                if (edns || at - name != 1 || i < 0) {
                     return false;
                 }
                 if (!readOpt(at, data, next)) {
                     return false;
                 }
             }
+            tsig |= recordType == TYPE_TSIG;
             at = next;
         }
         return at == end;
@@ -332,6 +336,11 @@ public final class QueryParser {
 
     public int questionClass() {
         return questionClass;
+    }
+
+    /** Returns whether it has a TSIG record, which has not been read. */
+    public boolean hasTsig() {
+        return tsig;
     }
 
     public boolean hasEdns() {

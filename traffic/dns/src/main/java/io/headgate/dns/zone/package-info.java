@@ -12,7 +12,8 @@
  *   <li><b>A change recompiles its whole zone</b>, which takes some seconds for a million names. If such zones changed
  *       often, a zone's array would have to be split.
  *   <li><b>The serial number is computed from the records</b>, unless a zone file has one. Nodes with the same records
- *       then show the same serial without coordination. It does not increase, which only secondary servers would need.
+ *       then show the same serial without coordination. It does not increase, so {@code dns.transfer} replaces
+ *       it in a zone that has secondaries.
  * </ul>
  */
 @NullMarked

@@ -2,27 +2,28 @@ package io.headgate.dns.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.Stream;
-import java.util.ArrayList;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import io.headgate.testkit.Counterparts;
-import org.xbill.DNS.CNAMERecord;
 import io.headgate.dns.KnotTest;
+import io.headgate.dns.QueryOutcome;
 import io.headgate.dns.ResponderFixture;
 import io.headgate.dns.SignedZones;
 import io.headgate.dns.dnssec.ZoneKeys;
 import io.headgate.dns.steering.SiteStates;
+import io.headgate.dns.transfer.TestTransfers;
 import io.headgate.dns.wire.DnsName;
 import io.headgate.dns.wire.TestZones;
 import io.headgate.dns.zone.Zone;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
+import io.headgate.testkit.Counterparts;
 import io.headgate.testkit.dns.Delv;
+import io.headgate.testkit.dns.PrimaryServer;
 import io.headgate.testkit.dns.UnboundResolver;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,9 +31,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.ClientSubnetOption;
 import org.xbill.DNS.EDNSOption;
 import org.xbill.DNS.Flags;
@@ -81,6 +84,31 @@ class ValidatorsTest {
             names.add(name + "." + TestZones.APEX);
         }
         return names;
+    }
+
+    /** Unbound picks either server for each query, and derives answers from the NSEC records of both. */
+    @Test
+    @Tag("exhaustive")
+    void unboundValidatesAMixOfOurDenialsAndThoseOfASecondary() throws Exception {
+        Zone zone = Zone.of(KEYS.apex(), TestZones.records(SignedZones.LINES.toArray(String[]::new)), List.of());
+        try (RunningDnsServer running = serve(zone)) {
+            String text = TestTransfers.transfer(running.server.snapshot()).stream()
+                    .map(Record::toString)
+                    .collect(Collectors.joining("\n"));
+            try (var secondary = PrimaryServer.start(
+                            PrimaryServer.Software.NSD,
+                            PrimaryServer.Access.NONE,
+                            Map.of(TestZones.APEX, text),
+                            directory);
+                    UnboundResolver unbound = UnboundResolver.builder()
+                            .stub(TestZones.APEX, running.address(), secondary.address())
+                            .trust(SignedZones.anchor(KEYS))
+                            .aggressiveNsec()
+                            .start(directory)) {
+                assertThat(compare(unbound, zone, names(), TYPES)).isGreaterThan(100);
+                assertThat(running.stats().udp(QueryOutcome.NO_DATA)).isPositive();
+            }
+        }
     }
 
     @Test
@@ -167,7 +195,8 @@ class ValidatorsTest {
     void dnsvizReportsNoError() throws Exception {
         Counterparts.require("dnsviz");
         ZoneKeys rootKeys = SignedZones.keys(".");
-        Path keys = Files.writeString(directory.resolve("keys"), ". IN DNSKEY " + rootKeys.published().getFirst() + "\n");
+        Path keys = Files.writeString(
+                directory.resolve("keys"), ". IN DNSKEY " + rootKeys.published().getFirst() + "\n");
         Path responses = directory.resolve("responses.json");
         Zone root = Zone.of(
                 DnsName.ROOT,
@@ -255,7 +284,8 @@ class ValidatorsTest {
         List<Record> authorities = response.getSection(Section.AUTHORITY);
         boolean leadsToApex = response.getQuestion().getName().equals(APEX)
                 || answers.stream()
-                        .anyMatch(record -> record instanceof CNAMERecord alias && alias.getTarget().equals(APEX));
+                        .anyMatch(record -> record instanceof CNAMERecord alias
+                                && alias.getTarget().equals(APEX));
         if (response.getQuestion().getType() == Type.DS && leadsToApex) {
             return false;
         }
