@@ -131,7 +131,7 @@ public final class DnsSnapshot {
         return overlays.serials();
     }
 
-    /** Returns these zones and states with the live maps, challenges, keys and serial numbers of an earlier snapshot. */
+    /** Returns these zones and states with the live maps, challenges, keys and serials of an earlier snapshot. */
     public DnsSnapshot succeeding(DnsSnapshot earlier) {
         return withMaps(earlier.maps).with(earlier.overlays.over(zones));
     }

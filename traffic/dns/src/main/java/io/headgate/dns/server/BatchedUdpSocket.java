@@ -49,7 +49,7 @@ final class BatchedUdpSocket implements EpollIoHandle {
 
     private long turnEndNanos;
 
-    /** One until {@link #close}, and one for each {@link #laterReply} that is outstanding. The last closes the socket. */
+    /** One until {@link #close}, and one for each outstanding {@link #laterReply}. The last closes the socket. */
     private final AtomicInteger users = new AtomicInteger(1);
 
     private boolean isClosed;
