@@ -10,6 +10,7 @@
  * <ul>
  *   <li>{@code fleet.config}: the revisions of the shared configuration, and how to change it.
  *   <li>{@code fleet.secrets}: the secret by which nodes authenticate one another and sign cookies.
+ *   <li>{@code fleet.sealed}: entries with private keys that one node writes and all nodes keep a copy of.
  *   <li>{@code fleet.tickets}: the rotation and exchange of TLS session ticket keys.
  *   <li>{@code fleet.membership}: which nodes exist, what each serves, and health gossip.
  *   <li>{@code fleet.leader}: controllers that one elected node runs for the whole fleet.
@@ -30,6 +31,7 @@
  *   <li>{@code drill/}: drills with their journals and reports, written by the drill module.
  *   <li>{@code scaling/}: the sizes of pools and their clients' demand, written by the autoscaler.
  *   <li>{@code certificates/}: managed certificates and their orders, written by the certificates module.
+ *   <li>{@code dnssec/}: the keys of signed zones. {@code fleet.sealed} describes the layout of both.
  *   <li>{@code tickets/}: the exchange of session ticket keys; {@code fleet.tickets} describes the layout.
  *   <li>{@code sql/}: user tables and their rows, in the format of {@code state/sql}.
  *   <li>{@code datastore/}: the site that takes the writes of a database, written by database failover.

@@ -11,10 +11,11 @@ import io.headgate.certificates.local.LocalAuthority;
 import io.headgate.certificates.order.Issuer;
 import io.headgate.certificates.order.PublishedLimits;
 import io.headgate.certificates.order.StoredAccounts;
-import io.headgate.certificates.storage.FleetStorage;
 import io.headgate.configuration.model.IssuerConfig;
 import io.headgate.configuration.model.IssuerConfig.Dns;
 import io.headgate.configuration.model.IssuerConfig.ExternalAccount;
+import io.headgate.fleet.sealed.EntryNamespace;
+import io.headgate.fleet.sealed.FleetStorage;
 import io.headgate.store.Store;
 import java.time.InstantSource;
 import java.util.HexFormat;
@@ -40,7 +41,7 @@ public final class Issuers {
     /** Returns the root certificate of a fleet's local CA in PEM form; empty until a node has created it. */
     public static Optional<String> localRoot(Store store) {
         String key = StoredAccounts.key(LOCAL_CA_ID, /* accountId= */ "");
-        return FleetStorage.readJson(store, key)
+        return FleetStorage.readJson(EntryNamespace.CERTIFICATES, store, key)
                 .flatMap(json -> StoredAccounts.url(key, json))
                 .map(LocalAuthority::rootPemIn);
     }

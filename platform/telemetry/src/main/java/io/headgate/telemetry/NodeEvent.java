@@ -42,6 +42,8 @@ public record NodeEvent(long id, Instant time, Kind kind, String message, Sequen
         KUBERNETES,
         /** A certificate is about to end, or has. */
         CERTIFICATE,
+        /** The keys of a signed zone change, or its parent needs another DS record. */
+        DNSSEC,
         /** An authenticator has a problem, or no longer has one. */
         AUTH,
         /** The nodes' secret changes. */

@@ -4,7 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.base.task.TaskSupervisor;
-import io.headgate.certificates.storage.FleetStorage;
+import io.headgate.fleet.sealed.EntryNamespace;
+import io.headgate.fleet.sealed.FleetStorage;
 import io.headgate.fleet.secrets.SealingKeys;
 import io.headgate.fleet.secrets.Secret;
 import io.headgate.member.StoreConnectionSettings;
@@ -44,7 +45,13 @@ final class PrivateKeySearch {
         SealingKeys keys = SealingKeys.read(fleet.sealingKeys());
         Map<String, Secret> secrets = new ConcurrentHashMap<>();
         try (var storage = new FleetStorage(
-                "reader", new TaskSupervisor(), address, scratch, () -> keys, new EventLog(InstantSource.system()))) {
+                EntryNamespace.CERTIFICATES,
+                "reader",
+                new TaskSupervisor(),
+                address,
+                scratch,
+                () -> keys,
+                new EventLog(InstantSource.system()))) {
             storage.start((written, _) -> written.forEach((key, entry) -> {
                 Secret secret = entry.secret();
                 if (secret != null) {

@@ -9,8 +9,9 @@ import io.headgate.certificates.order.CertificateManager;
 import io.headgate.certificates.order.CertificateSink;
 import io.headgate.certificates.order.Issuer;
 import io.headgate.certificates.order.ManagedName;
-import io.headgate.certificates.storage.FleetStorage;
 import io.headgate.configuration.model.IssuerConfig;
+import io.headgate.fleet.sealed.EntryNamespace;
+import io.headgate.fleet.sealed.FleetStorage;
 import io.headgate.fleet.secrets.SealingKeys;
 import io.headgate.fleet.secrets.Secret;
 import io.headgate.store.EphemeralMember;
@@ -71,7 +72,13 @@ final class IsolatedCertificateManager {
         served.clear();
         var events = new EventLog(InstantSource.system());
         try (var storage = new FleetStorage(
-                        "alone", new TaskSupervisor(), _ -> store, directory.resolve("copy"), () -> keys, events);
+                        EntryNamespace.CERTIFICATES,
+                        "alone",
+                        new TaskSupervisor(),
+                        _ -> store,
+                        directory.resolve("copy"),
+                        () -> keys,
+                        events);
                 var manager = new CertificateManager(storage, new RecordingSink(), events, new TaskSupervisor())) {
             manager.configure(List.of(new ManagedName(name, issuer, List.of())), _ -> Optional.empty());
             manager.start();

@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.headgate.base.task.TaskSupervisor;
-import io.headgate.certificates.storage.CertificateStorage.Entry;
-import io.headgate.certificates.storage.CertificateStorage.Writer;
-import io.headgate.certificates.storage.FleetStorage;
+import io.headgate.fleet.sealed.EntryNamespace;
+import io.headgate.fleet.sealed.EntryStorage.Entry;
+import io.headgate.fleet.sealed.EntryStorage.Writer;
+import io.headgate.fleet.sealed.FleetStorage;
 import io.headgate.fleet.secrets.SealingKeys;
 import io.headgate.fleet.secrets.Secret;
 import io.headgate.member.StoreConnectionSettings;
@@ -39,6 +40,7 @@ class EtcdCertificateStorageTest {
                 List.of(StoreEndpoint.parse(etcd.endpoint()).orElseThrow()), /* tls= */ null);
         SealingKeys keys = SealingKeys.read(directory.resolve("keys"));
         var storage = new FleetStorage(
+                EntryNamespace.CERTIFICATES,
                 name,
                 new TaskSupervisor(),
                 address,

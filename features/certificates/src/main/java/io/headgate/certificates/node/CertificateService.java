@@ -6,14 +6,15 @@ import io.headgate.certificates.model.RevocationReason;
 import io.headgate.certificates.order.CertificateManager;
 import io.headgate.certificates.order.CertificateRow;
 import io.headgate.certificates.order.ManagedName;
-import io.headgate.certificates.storage.CertificateStorage;
-import io.headgate.certificates.storage.DirectoryStorage;
-import io.headgate.certificates.storage.FleetStorage;
 import io.headgate.component.NodeContext;
 import io.headgate.component.StatusRows;
 import io.headgate.component.config.NodeConfigWatcher;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.tls.CertificatePlan.OnDemandHost;
+import io.headgate.fleet.sealed.DirectoryStorage;
+import io.headgate.fleet.sealed.EntryNamespace;
+import io.headgate.fleet.sealed.EntryStorage;
+import io.headgate.fleet.sealed.FleetStorage;
 import io.headgate.fleet.secrets.SealingKeyStatus;
 import io.headgate.pki.CertificateChain;
 import io.headgate.proxy.tls.ManagedCertificates;
@@ -47,7 +48,7 @@ final class CertificateService implements AutoCloseable {
 
     private final NodeContext context;
     private final ManagedCertificates proxy;
-    private final CertificateStorage storage;
+    private final EntryStorage storage;
     private final AskEndpoint askEndpoint;
     private final OnDemandGate onDemand;
     private final NodeCertificateSink sink;
@@ -74,16 +75,21 @@ final class CertificateService implements AutoCloseable {
         rootFile = new LocalRootFile(context.data(), context.events());
     }
 
-    private static CertificateStorage storage(NodeContext context) {
+    private static EntryStorage storage(NodeContext context) {
         NodeConfigWatcher nodeFile = context.nodeFile();
         if (nodeFile == null || context.isRehearsal()) {
-            return new DirectoryStorage(context.data().resolve("certificates"), context.events(), context.tasks());
+            return new DirectoryStorage(
+                    EntryNamespace.CERTIFICATES,
+                    context.data().resolve(EntryNamespace.CERTIFICATES.directory()),
+                    context.events(),
+                    context.tasks());
         }
         return new FleetStorage(
+                EntryNamespace.CERTIFICATES,
                 context.name(),
                 context.tasks(),
                 Objects.requireNonNull(context.store()),
-                context.data().resolve("certificates-copy"),
+                context.data().resolve(EntryNamespace.CERTIFICATES.copyDirectory()),
                 () -> nodeFile.now().sealingKeys(),
                 context.events());
     }

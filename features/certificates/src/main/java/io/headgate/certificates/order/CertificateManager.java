@@ -5,8 +5,8 @@ import io.headgate.base.task.SupervisedTask;
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.certificates.ca.CertificateAuthority.Account;
 import io.headgate.certificates.model.RevocationReason;
-import io.headgate.certificates.storage.CertificateStorage;
-import io.headgate.certificates.storage.CertificateStorage.Writer;
+import io.headgate.fleet.sealed.EntryStorage;
+import io.headgate.fleet.sealed.EntryStorage.Writer;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
@@ -40,7 +40,7 @@ public final class CertificateManager implements AutoCloseable {
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
-    private final CertificateStorage storage;
+    private final EntryStorage storage;
     private final EventLog events;
     private final InstantSource clock;
     private final Executor calls;
@@ -61,13 +61,13 @@ public final class CertificateManager implements AutoCloseable {
     private @Nullable IOException storageFailure;
 
     /** Creates a manager that does nothing until it is started. The caller closes the storage after the manager. */
-    public CertificateManager(CertificateStorage storage, CertificateSink sink, EventLog events, TaskSupervisor tasks) {
+    public CertificateManager(EntryStorage storage, CertificateSink sink, EventLog events, TaskSupervisor tasks) {
         this(storage, sink, events, tasks, InstantSource.system(), new Random(), /* calls= */ null);
     }
 
     /** Creates a manager whose requests to CAs run on {@code calls}, or on a virtual thread each if that is null. */
     CertificateManager(
-            CertificateStorage storage,
+            EntryStorage storage,
             CertificateSink sink,
             EventLog events,
             TaskSupervisor tasks,
@@ -299,7 +299,7 @@ public final class CertificateManager implements AutoCloseable {
             value = request.apply(machine.inventory());
         }
         if (value != null) {
-            storage.submit(kind.key(name), EntryCodec.encode(value));
+            storage.submit(kind.key(name), new EntryStorage.Entry(EntryCodec.encode(value), /* secret= */ null));
         }
     }
 

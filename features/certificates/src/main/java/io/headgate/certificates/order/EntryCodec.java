@@ -1,6 +1,6 @@
 package io.headgate.certificates.order;
 
-import io.headgate.certificates.storage.CertificateStorage.Entry;
+import io.headgate.fleet.sealed.EntryStorage.Entry;
 import io.headgate.fleet.secrets.Secret;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;

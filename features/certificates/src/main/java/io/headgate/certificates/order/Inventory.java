@@ -3,7 +3,7 @@ package io.headgate.certificates.order;
 import static java.util.Objects.requireNonNull;
 
 import io.headgate.certificates.ca.CertificateAuthority.Account;
-import io.headgate.certificates.storage.CertificateStorage.Entry;
+import io.headgate.fleet.sealed.EntryStorage.Entry;
 import io.headgate.fleet.secrets.Secret;
 import java.time.Instant;
 import java.util.HashMap;

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.headgate.base.ErrorText;
 import io.headgate.certificates.ca.CaException;
 import io.headgate.certificates.ca.CaProblem;
-import io.headgate.certificates.storage.CertificateStorage.Entry;
+import io.headgate.fleet.sealed.EntryStorage.Entry;
 import io.headgate.fleet.secrets.Secret;
 import io.headgate.telemetry.EventLog;
 import java.io.IOException;

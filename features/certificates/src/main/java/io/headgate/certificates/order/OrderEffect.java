@@ -1,7 +1,7 @@
 package io.headgate.certificates.order;
 
-import io.headgate.certificates.storage.CertificateStorage.Entry;
-import io.headgate.certificates.storage.CertificateStorage.Writer;
+import io.headgate.fleet.sealed.EntryStorage.Entry;
+import io.headgate.fleet.sealed.EntryStorage.Writer;
 import java.io.IOException;
 import java.util.Map;
 import java.util.SequencedMap;

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.headgate.base.Backoff;
 import io.headgate.base.ErrorText;
-import io.headgate.certificates.storage.CertificateStorage.Entry;
+import io.headgate.fleet.sealed.EntryStorage.Entry;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

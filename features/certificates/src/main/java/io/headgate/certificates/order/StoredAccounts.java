@@ -1,6 +1,6 @@
 package io.headgate.certificates.order;
 
-import io.headgate.certificates.storage.CertificateStorage.Entry;
+import io.headgate.fleet.sealed.EntryStorage.Entry;
 import java.util.Optional;
 
 /** Reads the public part of a stored account, for a command that has no sealing key. Stateless. */

@@ -1,7 +1,8 @@
 package io.headgate.certificates.order;
 
-import io.headgate.certificates.storage.CertificateStorage.Entry;
-import io.headgate.certificates.storage.UnsealedParts;
+import io.headgate.fleet.sealed.EntryNamespace;
+import io.headgate.fleet.sealed.EntryStorage.Entry;
+import io.headgate.fleet.sealed.UnsealedParts;
 import io.headgate.store.Store;
 import java.time.Instant;
 import java.util.HashMap;
@@ -21,7 +22,7 @@ public record StoredCertificates(Map<String, Summary> byName, Set<String> sealin
 
     /** Reads all certificates. Blocks. */
     public static StoredCertificates read(Store store) {
-        UnsealedParts entries = UnsealedParts.read(store);
+        UnsealedParts entries = UnsealedParts.read(EntryNamespace.CERTIFICATES, store);
         Map<String, Summary> byName = new HashMap<>();
         for (String key : entries.json().keySet()) {
             if (!EntryType.CERTIFICATE.equals(EntryType.of(key))) {

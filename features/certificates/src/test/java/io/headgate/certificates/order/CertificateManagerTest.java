@@ -6,9 +6,8 @@ import io.headgate.base.task.TaskSupervisor;
 import io.headgate.certificates.local.LocalAuthority;
 import io.headgate.certificates.model.Challenge;
 import io.headgate.certificates.model.IssuedCertificate;
-import io.headgate.certificates.storage.CertificateStorage;
-import io.headgate.certificates.storage.MemoryStorage;
 import io.headgate.configuration.model.IssuerConfig;
+import io.headgate.fleet.sealed.EntryStorage;
 import io.headgate.fleet.secrets.Secret;
 import io.headgate.telemetry.EventLog;
 import java.io.IOException;
@@ -53,7 +52,7 @@ class CertificateManagerTest {
         }
     }
 
-    private CertificateManager manager(CertificateStorage own) {
+    private CertificateManager manager(EntryStorage own) {
         var sink = new CertificateSink() {
             @Override
             public void serve(String name, IssuedCertificate certificate, Secret key) {

@@ -6,11 +6,10 @@ import io.headgate.base.task.TaskSupervisor;
 import io.headgate.certificates.ca.DnsPublisher;
 import io.headgate.certificates.model.Challenge;
 import io.headgate.certificates.model.IssuedCertificate;
-import io.headgate.certificates.storage.CertificateStorage;
-import io.headgate.certificates.storage.CertificateStorage.Entry;
-import io.headgate.certificates.storage.CertificateStorage.Writer;
-import io.headgate.certificates.storage.MemoryStorage;
 import io.headgate.configuration.model.ChallengeType;
+import io.headgate.fleet.sealed.EntryStorage;
+import io.headgate.fleet.sealed.EntryStorage.Entry;
+import io.headgate.fleet.sealed.EntryStorage.Writer;
 import io.headgate.fleet.secrets.Secret;
 import io.headgate.telemetry.EventLog;
 import java.io.IOException;
@@ -323,7 +322,7 @@ final class OrderWorld {
         }
     }
 
-    private final class FaultyStorage implements CertificateStorage {
+    private final class FaultyStorage implements EntryStorage {
         private final MemoryStorage storage;
 
         FaultyStorage(MemoryStorage storage) {
@@ -352,8 +351,8 @@ final class OrderWorld {
         }
 
         @Override
-        public void submit(String key, String json) throws IOException {
-            storage.submit(key, json);
+        public void submit(String key, Entry entry) throws IOException {
+            storage.submit(key, entry);
         }
 
         @Override

@@ -1,7 +1,6 @@
 package io.headgate.cli.cluster.seed;
 
 import io.headgate.base.ErrorText;
-import io.headgate.certificates.storage.CertificateTransfer;
 import io.headgate.configuration.file.CarriedFiles;
 import io.headgate.configuration.objects.ConfigFiles;
 import io.headgate.configuration.objects.ConfigObjectId;
@@ -16,6 +15,8 @@ import io.headgate.fleet.config.ConfigEditor;
 import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.config.ConfigRevision;
 import io.headgate.fleet.membership.NodeRegistry;
+import io.headgate.fleet.sealed.EntryNamespace;
+import io.headgate.fleet.sealed.EntryTransfer;
 import io.headgate.fleet.secrets.SealingKeys;
 import io.headgate.member.ClusterBootstrap;
 import io.headgate.member.MemberFile;
@@ -170,7 +171,10 @@ public final class StagedStore implements AutoCloseable {
 
     /** Returns the ids of the keys that the sealed data needs, and that this cluster does not have. */
     Set<String> missingKeys() {
-        Set<String> missing = new TreeSet<>(CertificateTransfer.missingKeys(store, keys));
+        Set<String> missing = new TreeSet<>();
+        for (EntryNamespace namespace : EntryNamespace.values()) {
+            missing.addAll(EntryTransfer.missingKeys(namespace, store, keys));
+        }
         missing.addAll(SubscriptionTransfer.keyIds(member));
         carriedObjects()
                 .values()

@@ -2,7 +2,6 @@ package io.headgate.cli.cluster.seed;
 
 import io.headgate.base.PrivateFiles;
 import io.headgate.base.Sha256;
-import io.headgate.certificates.storage.CertificateTransfer;
 import io.headgate.cli.ConfigCommit;
 import io.headgate.component.NodeContext;
 import io.headgate.component.config.SecretFile;
@@ -26,6 +25,8 @@ import io.headgate.fleet.config.ConfigEditor;
 import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.membership.NodeRegistry;
 import io.headgate.fleet.membership.NodeReport;
+import io.headgate.fleet.sealed.EntryNamespace;
+import io.headgate.fleet.sealed.EntryTransfer;
 import io.headgate.fleet.secrets.FleetSecrets;
 import io.headgate.fleet.secrets.SealingKeys;
 import io.headgate.fleet.secrets.SecretRepository;
@@ -181,13 +182,8 @@ public final class StandaloneSeed implements ClusterSeed {
             throw rejected(e.reasons().stream());
         }
         staged.sealSubscriptions();
-        Path localCopy = data.resolve("certificates-copy");
-        // That of an earlier attempt is sealed with another key.
-        FileTrees.moveAside(localCopy);
-        note(
-                CertificateTransfer.copy(data.resolve("certificates"), store, staged.keys(), localCopy) > 0,
-                "managed certificates");
-        FileTrees.giveTo(Files.getOwner(data), localCopy);
+        note(transfer(EntryNamespace.CERTIFICATES, staged), "managed certificates");
+        note(transfer(EntryNamespace.DNSSEC, staged), "DNSSEC keys");
         Optional<FleetSecrets> secrets = new SecretFile(data, _ -> {}).find();
         secrets.ifPresent(
                 found -> new SecretRepository(store).change(found.used().hex(), _ -> found));
@@ -207,6 +203,17 @@ public final class StandaloneSeed implements ClusterSeed {
         note(copyLocal("console/NAME.json", before, after), "console sessions");
         boolean _ = copyLocal("delivery/NAME", before, after);
         return entries;
+    }
+
+    /** Seals the node's entries into the store, and returns whether it has any. */
+    private boolean transfer(EntryNamespace namespace, StagedStore staged) throws IOException {
+        Path localCopy = data.resolve(namespace.copyDirectory());
+        // That of an earlier attempt is sealed with another key.
+        FileTrees.moveAside(localCopy);
+        int entries = EntryTransfer.copy(
+                namespace, data.resolve(namespace.directory()), staged.store(), staged.keys(), localCopy);
+        FileTrees.giveTo(Files.getOwner(data), localCopy);
+        return entries > 0;
     }
 
     /** Commits the first revision with its files, and allows the node the paths that it does not carry. */

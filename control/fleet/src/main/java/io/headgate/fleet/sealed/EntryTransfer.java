@@ -1,4 +1,4 @@
-package io.headgate.certificates.storage;
+package io.headgate.fleet.sealed;
 
 import io.headgate.base.Json;
 import io.headgate.base.PrivateFiles;
@@ -20,11 +20,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 
-/** Reads and writes the certificates of a store that no node uses yet. */
-public final class CertificateTransfer {
+/** Reads and writes the entries of a store that no node uses yet. */
+public final class EntryTransfer {
     private static final int PAGE_ENTRIES = 500;
 
-    private CertificateTransfer() {}
+    private EntryTransfer() {}
 
     /**
      * Seals the entries of a standalone node's directory into a store that has none, as one commit.
@@ -33,28 +33,29 @@ public final class CertificateTransfer {
      * @return the number of entries
      * @throws IOException if a file cannot be used, because it may hold the only copy of a key
      */
-    public static int copy(Path directory, Store store, SealingKeys keys, Path localCopy) throws IOException {
+    public static int copy(EntryNamespace namespace, Path directory, Store store, SealingKeys keys, Path localCopy)
+            throws IOException {
         if (!Files.isDirectory(directory)) {
             return 0;
         }
+        var layout = new EntryLayout(namespace);
         var events = new EventLog(InstantSource.system());
         String session = UUID.randomUUID().toString();
         long commit = System.currentTimeMillis();
-        Map<String, CertificateStorage.Entry> entries = new EntryFiles(directory, events).readStrictly();
-        entries.replaceAll((key, entry) -> new CertificateStorage.Entry(
+        Map<String, EntryStorage.Entry> entries = new EntryFiles(directory, events)
+                .readStrictly(namespace.wording().damagedFileAdvice());
+        entries.replaceAll((key, entry) -> new EntryStorage.Entry(
                 Json.line(SealedEntry.of(key, entry, keys, keys.ids().getLast()).writtenBy(session, commit)),
                 /* secret= */ null));
         for (List<String> batch : StorageSession.batches(entries.keySet())) {
             boolean _ = store.run(IsolationLevel.STRICT, transaction -> {
                 for (String key : batch) {
                     transaction.put(
-                            CertificateStoreLayout.entry(key),
+                            layout.entry(key),
                             Bytes.of(Objects.requireNonNull(entries.get(key)).json()));
                 }
-                transaction.put(CertificateStoreLayout.session(session), Bytes.of(Json.line(commit)));
-                transaction.put(
-                        CertificateStoreLayout.HEAD,
-                        Bytes.of(Json.line(new CertificateStoreLayout.Head(commit, /* previous= */ 0))));
+                transaction.put(layout.session(session), Bytes.of(Json.line(commit)));
+                transaction.put(layout.head(), Bytes.of(Json.line(new EntryLayout.Head(commit, /* previous= */ 0))));
                 return true;
             });
         }
@@ -64,14 +65,14 @@ public final class CertificateTransfer {
     }
 
     /** Returns the ids of the sealing keys of those entries that {@code keys} cannot open. */
-    public static Set<String> missingKeys(Store store, SealingKeys keys) {
+    public static Set<String> missingKeys(EntryNamespace namespace, Store store, SealingKeys keys) {
         Set<String> missing = new TreeSet<>();
-        KeyRange range = CertificateStoreLayout.ENTRIES;
+        KeyRange range = new EntryLayout(namespace).entries();
         for (List<KeyValue> page = store.range(range, PAGE_ENTRIES);
                 !page.isEmpty();
                 page = store.range(range, PAGE_ENTRIES)) {
             for (KeyValue found : page) {
-                SealedEntry entry = CertificateStoreLayout.parse(found, SealedEntry.class);
+                SealedEntry entry = EntryLayout.parse(found, SealedEntry.class);
                 // An entry that is damaged is ignored by the nodes, and must not prevent a recovery.
                 if (entry != null
                         && entry.secret() != null

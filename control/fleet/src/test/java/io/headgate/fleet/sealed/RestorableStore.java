@@ -1,4 +1,4 @@
-package io.headgate.certificates.storage;
+package io.headgate.fleet.sealed;
 
 import io.headgate.fleet.store.StoreAddress;
 import io.headgate.store.BackupReader;

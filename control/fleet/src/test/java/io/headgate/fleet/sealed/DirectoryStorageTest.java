@@ -1,11 +1,11 @@
-package io.headgate.certificates.storage;
+package io.headgate.fleet.sealed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.headgate.base.task.TaskSupervisor;
-import io.headgate.certificates.storage.CertificateStorage.Entry;
-import io.headgate.certificates.storage.CertificateStorage.Writer;
+import io.headgate.fleet.sealed.EntryStorage.Entry;
+import io.headgate.fleet.sealed.EntryStorage.Writer;
 import io.headgate.fleet.secrets.Secret;
 import io.headgate.telemetry.EventLog;
 import io.headgate.testkit.Await;
@@ -42,7 +42,8 @@ class DirectoryStorageTest {
     }
 
     private DirectoryStorage start(RecordedEntries seen) throws IOException {
-        var storage = new DirectoryStorage(data.resolve("certificates"), events, new TaskSupervisor());
+        var storage = new DirectoryStorage(
+                EntryNamespace.CERTIFICATES, data.resolve("certificates"), events, new TaskSupervisor());
         opened.add(storage);
         storage.start(seen);
         return storage;
@@ -170,7 +171,7 @@ class DirectoryStorageTest {
         var seen = new RecordedEntries();
         start(seen);
 
-        start(new RecordedEntries()).submit("requests/one", TWO.json());
+        start(new RecordedEntries()).submit("requests/one", new Entry(TWO.json(), null));
 
         Await.until("the request arrives", () -> seen.entries.equals(Map.of("requests/one", TWO)));
     }

@@ -1,9 +1,10 @@
 /**
- * Durable storage of certificates and orders, in a directory or in the store.
+ * Durable entries with private keys, in a directory or in the store. Certificates and DNSSEC each have an
+ * {@code EntryNamespace}.
  *
  * <p>{@code DirectoryStorage} serves a standalone node. {@code FleetStorage} serves a node with a store: it opens a
  * {@code StorageSession} for each connection, which feeds the node's {@code EntryMirror}, which in turn feeds the
- * listener and the {@code LocalEntryCopy}. {@code CertificateStoreLayout} describes the keys and values in the store.
+ * listener and the {@code LocalEntryCopy}. {@code EntryLayout} describes the keys and values in the store.
  * {@code SealingKeys} encrypts private keys, and {@code SealingKeyChoice} decides with which key.
  *
  * <h2>Design notes</h2>
@@ -27,6 +28,6 @@
  * Nodes publish the ids of their keys, which is all that the leader needs to know when it can switch.
  */
 @NullMarked
-package io.headgate.certificates.storage;
+package io.headgate.fleet.sealed;
 
 import org.jspecify.annotations.NullMarked;

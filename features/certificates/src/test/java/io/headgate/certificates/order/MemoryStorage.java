@@ -1,5 +1,7 @@
-package io.headgate.certificates.storage;
+package io.headgate.certificates.order;
 
+import io.headgate.fleet.sealed.EntryKeys;
+import io.headgate.fleet.sealed.EntryStorage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * One node's view of entries in memory, which it shares with the nodes that {@link #join} it. Deterministic: it has no
  * thread or clock, and calls the listeners before a write returns. Guarded by the shared state.
  */
-public final class MemoryStorage implements CertificateStorage {
+public final class MemoryStorage implements EntryStorage {
     private final Shared shared;
     private final String node;
     private Map<String, Entry> seen = Map.of();
@@ -111,10 +113,10 @@ public final class MemoryStorage implements CertificateStorage {
     }
 
     @Override
-    public void submit(String key, String json) throws IOException {
+    public void submit(String key, Entry entry) throws IOException {
         synchronized (shared) {
             requireReachable();
-            change(Map.of(key, new Entry(json, null)), Set.of());
+            change(Map.of(key, entry), Set.of());
         }
     }
 

@@ -1,20 +1,13 @@
-package io.headgate.certificates.storage;
+package io.headgate.fleet.sealed;
 
-import static io.headgate.certificates.storage.CertificateStoreLayout.ACKNOWLEDGEMENTS;
-import static io.headgate.certificates.storage.CertificateStoreLayout.ENTRIES;
-import static io.headgate.certificates.storage.CertificateStoreLayout.HEAD;
-import static io.headgate.certificates.storage.CertificateStoreLayout.LEADERSHIP;
-import static io.headgate.certificates.storage.CertificateStoreLayout.SESSIONS;
-import static io.headgate.certificates.storage.CertificateStoreLayout.WATCHED;
-import static io.headgate.certificates.storage.CertificateStoreLayout.entryKey;
-import static io.headgate.certificates.storage.CertificateStoreLayout.parse;
+import static io.headgate.fleet.sealed.EntryLayout.parse;
 
 import io.headgate.base.Json;
-import io.headgate.certificates.storage.CertificateStoreLayout.Acknowledgement;
-import io.headgate.certificates.storage.CertificateStoreLayout.Head;
-import io.headgate.certificates.storage.EntryMirror.Changes;
 import io.headgate.fleet.leader.LeaderLease;
 import io.headgate.fleet.membership.NodeReport;
+import io.headgate.fleet.sealed.EntryLayout.Acknowledgement;
+import io.headgate.fleet.sealed.EntryLayout.Head;
+import io.headgate.fleet.sealed.EntryMirror.Changes;
 import io.headgate.fleet.store.RangeMirror;
 import io.headgate.fleet.store.StoreWatches;
 import io.headgate.store.Bytes;
@@ -71,6 +64,7 @@ final class StorageSession implements AutoCloseable {
     private static final int MAX_SESSION_RECORDS = 1_000;
 
     private final Store store;
+    private final EntryLayout layout;
     private final String node;
     private final String process;
     private final EntryMirror mirror;
@@ -101,13 +95,14 @@ final class StorageSession implements AutoCloseable {
      * @param process the node's name and a suffix that distinguishes its two processes during a handover
      * @param wakeUp called when the session has ended
      */
-    StorageSession(Store store, String node, String process, EntryMirror mirror, Runnable wakeUp) {
+    StorageSession(Store store, EntryLayout layout, String node, String process, EntryMirror mirror, Runnable wakeUp) {
         this.store = store;
+        this.layout = layout;
         this.node = node;
         this.process = process;
         this.mirror = mirror;
         this.wakeUp = wakeUp;
-        acknowledgements = new RangeMirror<>(store, ACKNOWLEDGEMENTS, this::ofOtherProcess);
+        acknowledgements = new RangeMirror<>(store, layout.acknowledgements(), this::ofOtherProcess);
         reports = new RangeMirror<>(store, NodeReport.KEYS, StorageSession::ofReport);
         lease = store.lease(LEASE_TTL);
     }
@@ -125,7 +120,7 @@ final class StorageSession implements AutoCloseable {
         }
         mirror.replace(snapshot.content(), snapshot.commit());
         revision = snapshot.revision();
-        watches.watchGapless(WatchRequest.of(WATCHED, snapshot.revision() + 1), events -> {
+        watches.watchGapless(WatchRequest.of(layout.watched(), snapshot.revision() + 1), events -> {
             if (!hasEnded && !apply(events)) {
                 end();
             }
@@ -141,10 +136,10 @@ final class StorageSession implements AutoCloseable {
     private Snapshot read() {
         long at = store.begin(IsolationLevel.STRICT).startedAt();
         var content = new Changes();
-        readPages(at, ENTRIES, found -> content.put(entryKey(found), parse(found, SealedEntry.class)));
+        readPages(at, layout.entries(), found -> content.put(layout.entryKey(found), parse(found, SealedEntry.class)));
         List<KeyValue> sessions = new ArrayList<>();
-        readPages(at, SESSIONS, sessions::add);
-        return new Snapshot(at, Head.of(store.getAt(at, HEAD)).commit(), content, sessions);
+        readPages(at, layout.sessions(), sessions::add);
+        return new Snapshot(at, Head.of(store.getAt(at, layout.head())).commit(), content, sessions);
     }
 
     private void readPages(long at, KeyRange range, Consumer<KeyValue> reader) {
@@ -166,7 +161,7 @@ final class StorageSession implements AutoCloseable {
         lost.entrySet().removeIf(each -> {
             SealedEntry own = each.getValue();
             SealedEntry there = snapshot.content().written().get(each.getKey());
-            return own.commit() <= lastCommits.getOrDefault(CertificateStoreLayout.session(own.session()), 0L)
+            return own.commit() <= lastCommits.getOrDefault(layout.session(own.session()), 0L)
                     || (there != null && !own.isNewerThan(there));
         });
         return lost;
@@ -188,7 +183,7 @@ final class StorageSession implements AutoCloseable {
                 }
             }
             if (!restored.isEmpty()) {
-                LeaderLease.end(transaction, LEADERSHIP);
+                LeaderLease.end(transaction, layout.leadership());
             }
             return new Batch(restored, Set.of());
         });
@@ -196,8 +191,8 @@ final class StorageSession implements AutoCloseable {
     }
 
     /** Reads an entry; empty if it is absent or cannot be parsed. */
-    static Optional<SealedEntry> entry(Transaction transaction, String key) {
-        return transaction.get(CertificateStoreLayout.entry(key)).map(found -> parse(found, SealedEntry.class));
+    Optional<SealedEntry> entry(Transaction transaction, String key) {
+        return transaction.get(layout.entry(key)).map(found -> parse(found, SealedEntry.class));
     }
 
     private void prune(List<KeyValue> sessions) {
@@ -213,16 +208,16 @@ final class StorageSession implements AutoCloseable {
         long commit = mirror.summary().commit();
         for (Event event : events) {
             KeyValue current = event.current();
-            if (current.key().equals(HEAD)) {
+            if (current.key().equals(layout.head())) {
                 Head head = event instanceof Event.Put ? parse(current, Head.class) : null;
                 if (head == null || head.previous() != commit) {
                     return false;
                 }
                 commit = head.commit();
-            } else if (ENTRIES.contains(current.key())) {
+            } else if (layout.entries().contains(current.key())) {
                 switch (event) {
-                    case Event.Put _ -> changes.put(entryKey(current), parse(current, SealedEntry.class));
-                    case Event.Delete _ -> changes.delete(entryKey(current));
+                    case Event.Put _ -> changes.put(layout.entryKey(current), parse(current, SealedEntry.class));
+                    case Event.Delete _ -> changes.delete(layout.entryKey(current));
                 }
             }
         }
@@ -240,7 +235,7 @@ final class StorageSession implements AutoCloseable {
         long seenRevision = revision;
         long seenCommit = mirror.summary().commit();
         Transaction now = store.begin(IsolationLevel.STRICT);
-        long commit = Head.of(now.get(HEAD)).commit();
+        long commit = Head.of(now.get(layout.head())).commit();
         if (now.startedAt() < seenRevision || commit < seenCommit) {
             end();
             throw new IOException("the store was restored or replaced");
@@ -276,25 +271,33 @@ final class StorageSession implements AutoCloseable {
     }
 
     private long write(Transaction transaction, Function<Transaction, Batch> body, long floor) {
-        Bytes ownRecord = CertificateStoreLayout.session(id);
+        Bytes ownRecord = layout.session(id);
         if (transaction.get(ownRecord).map(StorageSession::lastCommit).orElse(0L) != lastCommit) {
             // Another commit of this session would make the store seem to know the lost ones.
             end();
             throw new IllegalStateException("the store was restored or replaced");
         }
-        long previous = Head.of(transaction.get(HEAD)).commit();
+        long previous = Head.of(transaction.get(layout.head())).commit();
         Batch batch = body.apply(transaction);
         if (batch.written().isEmpty() && batch.deleted().isEmpty()) {
             return lastCommit;
         }
         var head = new Head(Math.max(floor, previous + 1), previous);
+        layout.notice()
+                .filter(_ -> addsOrDeletes(transaction, batch))
+                .ifPresent(notice -> transaction.put(notice, json(head.commit())));
         batch.written()
-                .forEach((key, entry) ->
-                        transaction.put(CertificateStoreLayout.entry(key), json(entry.writtenBy(id, head.commit()))));
-        batch.deleted().forEach(key -> transaction.delete(CertificateStoreLayout.entry(key)));
+                .forEach((key, entry) -> transaction.put(layout.entry(key), json(entry.writtenBy(id, head.commit()))));
+        batch.deleted().forEach(key -> transaction.delete(layout.entry(key)));
         transaction.put(ownRecord, json(head.commit()));
-        transaction.put(HEAD, json(head));
+        transaction.put(layout.head(), json(head));
         return head.commit();
+    }
+
+    private boolean addsOrDeletes(Transaction transaction, Batch batch) {
+        return !batch.deleted().isEmpty()
+                || batch.written().keySet().stream()
+                        .anyMatch(key -> transaction.get(layout.entry(key)).isEmpty());
     }
 
     private static Bytes json(Object value) {
@@ -305,7 +308,7 @@ final class StorageSession implements AutoCloseable {
     void acknowledge() {
         Acknowledgement now = ownAcknowledgement();
         if (!now.equals(acknowledged)) {
-            store.put(CertificateStoreLayout.acknowledgement(process), json(now), lease.id());
+            store.put(layout.acknowledgement(process), json(now), lease.id());
             acknowledged = now;
         }
     }
@@ -322,7 +325,7 @@ final class StorageSession implements AutoCloseable {
      */
     SortedMap<String, Acknowledgement> liveNodes() {
         return byNode(
-                store.range(ACKNOWLEDGEMENTS, 0).stream().map(this::ofOtherProcess),
+                store.range(layout.acknowledgements(), 0).stream().map(this::ofOtherProcess),
                 store.range(NodeReport.KEYS, 0).stream().map(StorageSession::ofReport));
     }
 
@@ -341,7 +344,7 @@ final class StorageSession implements AutoCloseable {
     }
 
     private Optional<Acknowledgement> ofOtherProcess(KeyValue found) {
-        return found.key().equals(CertificateStoreLayout.acknowledgement(process))
+        return found.key().equals(layout.acknowledgement(process))
                 ? Optional.empty()
                 : Optional.ofNullable(parse(found, Acknowledgement.class));
     }
@@ -362,7 +365,7 @@ final class StorageSession implements AutoCloseable {
     /** Takes or confirms the leadership; null if another process has it. */
     @Nullable
     LeaderLease takeLeadership() {
-        return LeaderLease.tryAcquire(store, LEADERSHIP, process, lease.id(), Instant.now());
+        return LeaderLease.tryAcquire(store, layout.leadership(), process, lease.id(), Instant.now());
     }
 
     boolean isLive() {

@@ -1,11 +1,11 @@
-package io.headgate.certificates.storage;
+package io.headgate.fleet.sealed;
 
 import io.headgate.base.Backoff;
 import io.headgate.base.ErrorText;
 import io.headgate.base.Json;
 import io.headgate.base.task.SupervisedTask;
 import io.headgate.base.task.TaskSupervisor;
-import io.headgate.certificates.storage.CertificateStorage.Entry;
+import io.headgate.fleet.sealed.EntryStorage.Entry;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
@@ -31,6 +31,7 @@ final class LocalEntryCopy implements AutoCloseable {
     private static final Backoff RETRY = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(10));
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
+    private final EntryNamespace namespace;
     private final Path directory;
     private final EntryFiles files;
     private final EventLog events;
@@ -42,11 +43,12 @@ final class LocalEntryCopy implements AutoCloseable {
     /** Written by the thread, read by any. */
     private volatile @Nullable String problem;
 
-    LocalEntryCopy(Path directory, TaskSupervisor tasks, EventLog events) {
+    LocalEntryCopy(EntryNamespace namespace, Path directory, TaskSupervisor tasks, EventLog events) {
+        this.namespace = namespace;
         this.directory = directory;
         this.events = events;
         files = new EntryFiles(directory, events);
-        task = tasks.platformTask("certificate-copy", new Flush());
+        task = tasks.platformTask(namespace.singular() + "-copy", new Flush());
     }
 
     /** Returns the entries on the disk. The node can do without them if the store is reachable. */
@@ -122,9 +124,9 @@ final class LocalEntryCopy implements AutoCloseable {
     }
 
     private void report(IOException failure) {
-        String message =
-                "cannot keep a copy of the certificates in " + directory + ": " + ErrorText.of(directory, failure)
-                        + ". The node serves them, but cannot restart with them while the store is unavailable.";
+        String message = "cannot keep a copy of the " + namespace.wording().content() + " in " + directory + ": "
+                + ErrorText.of(directory, failure)
+                + ". The node serves them, but cannot restart with them while the store is unavailable.";
         if (problem == null) {
             events.publish(NodeEvent.Kind.PROBLEM, message);
         }

@@ -1,4 +1,4 @@
-package io.headgate.certificates.storage;
+package io.headgate.fleet.sealed;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -8,11 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import io.headgate.base.Json;
 import io.headgate.base.PrivateFiles;
 import io.headgate.base.task.TaskSupervisor;
-import io.headgate.certificates.storage.CertificateStorage.Entry;
-import io.headgate.certificates.storage.CertificateStorage.Writer;
-import io.headgate.certificates.storage.CertificateStoreLayout.Head;
 import io.headgate.fleet.config.ConfigRevision;
 import io.headgate.fleet.membership.NodeReport;
+import io.headgate.fleet.sealed.EntryLayout.Head;
+import io.headgate.fleet.sealed.EntryStorage.Entry;
+import io.headgate.fleet.sealed.EntryStorage.Writer;
 import io.headgate.fleet.secrets.SealingKeyRow;
 import io.headgate.fleet.secrets.SealingKeyRow.State;
 import io.headgate.fleet.secrets.SealingKeys;
@@ -45,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class FleetStorageTest {
+    private static final EntryLayout LAYOUT = new EntryLayout(EntryNamespace.CERTIFICATES);
     private static final String KEY = SealingKeys.generate();
     private static final String NEXT_KEY = SealingKeys.generate();
     private static final String PEM = "-----BEGIN PRIVATE KEY-----\nMIGHAgEAMBMGByqGSM49AgEGCCqGSM49\n";
@@ -71,7 +72,14 @@ class FleetStorageTest {
             this.name = name;
             useKeys(keyLines);
             storage = new FleetStorage(
-                    name, new TaskSupervisor(), store, directory.resolve(name), () -> keys, events, POLL_INTERVAL);
+                    EntryNamespace.CERTIFICATES,
+                    name,
+                    new TaskSupervisor(),
+                    store,
+                    directory.resolve(name),
+                    () -> keys,
+                    events,
+                    POLL_INTERVAL);
             nodes.add(this);
             storage.start((written, deleted) -> {
                 listenerGate.join();
@@ -143,7 +151,7 @@ class FleetStorageTest {
         writer.write(Map.of(), Set.of("two"));
         assertThat(a.seen.entries).isEqualTo(Map.of("one", ONE));
 
-        b.storage.submit("request", "3");
+        b.storage.submit("request", new Entry("3", null));
         assertThat(b.seen.entries).isEqualTo(Map.of("one", ONE, "request", new Entry("3", null)));
         a.await(b.seen.entries);
         writer.check();
@@ -275,7 +283,7 @@ class FleetStorageTest {
         Await.until(
                 "the write is acknowledged",
                 () -> store.direct()
-                        .range(CertificateStoreLayout.ACKNOWLEDGEMENTS, 0)
+                        .range(LAYOUT.acknowledgements(), 0)
                         .getFirst()
                         .value()
                         .text()
@@ -390,7 +398,7 @@ class FleetStorageTest {
         Writer before = a.lead();
         long version = before.write(Map.of("one", ONE), Set.of());
 
-        store.direct().put(CertificateStoreLayout.HEAD, Bytes.of(Json.line(new Head(version + 2, version + 1))));
+        store.direct().put(LAYOUT.head(), Bytes.of(Json.line(new Head(version + 2, version + 1))));
 
         Await.until("the node has a new session", () -> !a.lead().equals(before));
         assertThat(a.seen.history).containsExactly("one=1");
@@ -449,9 +457,9 @@ class FleetStorageTest {
         Node a = start("a");
         Writer writer = a.lead();
         writer.write(Map.of("one", ONE, "two", TWO), Set.of());
-        KeyValue one = store.direct().get(CertificateStoreLayout.entry("one")).orElseThrow();
+        KeyValue one = store.direct().get(LAYOUT.entry("one")).orElseThrow();
 
-        store.direct().put(CertificateStoreLayout.entry("two"), one.value());
+        store.direct().put(LAYOUT.entry("two"), one.value());
         store.direct().put(one.key(), Bytes.of("garbage"));
         writer.write(Map.of("three", ONE), Set.of());
 
@@ -466,7 +474,7 @@ class FleetStorageTest {
     @Test
     void aNodeDoesNotLeadOverEntriesOfANewerRelease() throws Exception {
         String newer = "{\"format\":2,\"session\":\"s\",\"commit\":1,\"origin\":1,\"json\":\"1\"}";
-        store.direct().put(CertificateStoreLayout.entry("one"), Bytes.of(newer));
+        store.direct().put(LAYOUT.entry("one"), Bytes.of(newer));
 
         assertThatIOException().isThrownBy(start("a").storage::lead).withMessageContaining("newer release");
     }

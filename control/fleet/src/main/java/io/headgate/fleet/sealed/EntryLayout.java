@@ -1,5 +1,6 @@
-package io.headgate.certificates.storage;
+package io.headgate.fleet.sealed;
 
+import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.store.Bytes;
 import io.headgate.store.KeyRange;
 import io.headgate.store.KeyValue;
@@ -9,7 +10,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys and values below {@code /headgate/certificates/}. All values are JSON.
+ * The keys and values of one namespace, below {@code /headgate/NAMESPACE/}. All values are JSON.
  *
  * <ul>
  *   <li>{@code data/entry/KEY}: a {@link SealedEntry}.
@@ -20,22 +21,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only a change below {@code data/} wakes the nodes. They take one another's acknowledgements at their next poll.
  */
-final class CertificateStoreLayout {
-    private static final String ROOT = "/headgate/certificates/";
-    private static final String ENTRY = ROOT + "data/entry/";
-    private static final String SESSION = ROOT + "session/";
-    private static final String NODE = ROOT + "node/";
+final class EntryLayout {
+    private final EntryNamespace namespace;
+    private final String root;
 
-    /** The name of the leader lease. */
-    static final String LEADERSHIP = "certificates";
-
-    static final Bytes HEAD = Bytes.of(ROOT + "data/head");
-    static final KeyRange WATCHED = KeyRange.prefix(Bytes.of(ROOT + "data/"));
-    static final KeyRange ENTRIES = KeyRange.prefix(Bytes.of(ENTRY));
-    static final KeyRange SESSIONS = KeyRange.prefix(Bytes.of(SESSION));
-    static final KeyRange ACKNOWLEDGEMENTS = KeyRange.prefix(Bytes.of(NODE));
-
-    private CertificateStoreLayout() {}
+    EntryLayout(EntryNamespace namespace) {
+        this.namespace = namespace;
+        root = "/headgate/" + namespace.id() + "/";
+    }
 
     /**
      * The newest commit and its predecessor; 0 for none. A commit's number is the time in milliseconds, or one more
@@ -60,21 +53,53 @@ final class CertificateStoreLayout {
         }
     }
 
-    static Bytes entry(String key) {
-        return Bytes.of(ENTRY + key);
+    /** Returns the name of the leader lease. */
+    String leadership() {
+        return namespace.id();
+    }
+
+    Bytes head() {
+        return Bytes.of(root + "data/head");
+    }
+
+    KeyRange watched() {
+        return KeyRange.prefix(Bytes.of(root + "data/"));
+    }
+
+    KeyRange entries() {
+        return KeyRange.prefix(entry(""));
+    }
+
+    KeyRange sessions() {
+        return KeyRange.prefix(session(""));
+    }
+
+    KeyRange acknowledgements() {
+        return KeyRange.prefix(acknowledgement(""));
+    }
+
+    Bytes entry(String key) {
+        return Bytes.of(root + "data/entry/" + key);
     }
 
     /** The inverse of {@link #entry}. */
-    static String entryKey(KeyValue stored) {
-        return stored.key().text().substring(ENTRY.length());
+    String entryKey(KeyValue stored) {
+        return stored.key().text().substring(entry("").size());
     }
 
-    static Bytes session(String id) {
-        return Bytes.of(SESSION + id);
+    Bytes session(String id) {
+        return Bytes.of(root + "session/" + id);
     }
 
-    static Bytes acknowledgement(String process) {
-        return Bytes.of(NODE + process);
+    Bytes acknowledgement(String process) {
+        return Bytes.of(root + "node/" + process);
+    }
+
+    /** Returns the key that announces new and deleted entries; empty if the namespace has none. */
+    Optional<Bytes> notice() {
+        return namespace.isAnnounced()
+                ? Optional.of(Bytes.of(ConfigRepository.NOTICE_ROOT + namespace.id()))
+                : Optional.empty();
     }
 
     /** Returns null for a damaged value. */

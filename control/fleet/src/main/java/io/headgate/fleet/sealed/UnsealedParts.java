@@ -1,4 +1,4 @@
-package io.headgate.certificates.storage;
+package io.headgate.fleet.sealed;
 
 import io.headgate.store.KeyValue;
 import io.headgate.store.Store;
@@ -15,13 +15,14 @@ import java.util.Set;
  */
 public record UnsealedParts(Map<String, String> json, Set<String> sealingKeys) {
     /** Reads all entries. Blocks. */
-    public static UnsealedParts read(Store store) {
+    public static UnsealedParts read(EntryNamespace namespace, Store store) {
+        var layout = new EntryLayout(namespace);
         Map<String, String> json = new HashMap<>();
         Set<String> sealingKeys = new HashSet<>();
-        for (KeyValue stored : store.range(CertificateStoreLayout.ENTRIES, 0)) {
-            SealedEntry entry = CertificateStoreLayout.parse(stored, SealedEntry.class);
+        for (KeyValue stored : store.range(layout.entries(), 0)) {
+            SealedEntry entry = EntryLayout.parse(stored, SealedEntry.class);
             if (entry != null && entry.format() <= SealedEntry.FORMAT) {
-                json.put(CertificateStoreLayout.entryKey(stored), entry.json());
+                json.put(layout.entryKey(stored), entry.json());
                 if (entry.secret() != null) {
                     sealingKeys.add(entry.secret().keyId());
                 }

@@ -1,7 +1,7 @@
-package io.headgate.certificates.storage;
+package io.headgate.fleet.sealed;
 
-import io.headgate.certificates.storage.CertificateStorage.Entry;
-import io.headgate.certificates.storage.CertificateStorage.Listener;
+import io.headgate.fleet.sealed.EntryStorage.Entry;
+import io.headgate.fleet.sealed.EntryStorage.Listener;
 import io.headgate.fleet.secrets.SealingKeys;
 import java.time.Duration;
 import java.util.HashMap;
@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,9 @@ final class EntryMirror {
     private final Map<String, Long> entriesByKey = new HashMap<>();
     private final SortedSet<String> damaged = new TreeSet<>();
     private final Set<String> inNewerFormat = new HashSet<>();
+
+    /** The keys whose stored content the listener lacks. Replaced under the lock; read by any thread. */
+    private volatile Set<String> unreadable = Set.of();
 
     /** The highest commit ever seen. Monotone. */
     private long highestCommit;
@@ -148,8 +152,12 @@ final class EntryMirror {
                 deleted.add(key);
             }
         }
+        boolean hasReadabilityChanged = updateUnreadable(changes);
         if (!written.isEmpty() || !deleted.isEmpty()) {
             listener.changed(written, deleted);
+        }
+        if (hasReadabilityChanged) {
+            listener.readabilityChanged();
         }
         highestCommit = Math.max(highestCommit, commit);
         summary = new Summary(
@@ -174,6 +182,31 @@ final class EntryMirror {
             damaged.add(key);
         }
         return content;
+    }
+
+    /** A damaged value is no newer content, so it counts only if the listener has no other. */
+    private boolean updateUnreadable(Changes changes) {
+        Set<String> next = new HashSet<>(unreadable);
+        next.removeAll(changes.deleted());
+        Stream.concat(changes.written().keySet().stream(), changes.unparsable().stream())
+                .forEach(key -> {
+                    SealedEntry own = delivered.get(key);
+                    if (own != null
+                            && (damaged.contains(key)
+                                    || own.hasSameContentAs(Objects.requireNonNull(stored.get(key))))) {
+                        next.remove(key);
+                    } else {
+                        next.add(key);
+                    }
+                });
+        boolean hasChanged = !next.equals(unreadable);
+        unreadable = next;
+        return hasChanged;
+    }
+
+    /** Never blocks. */
+    boolean isUnreadable(String key) {
+        return unreadable.contains(key);
     }
 
     private void store(String key, @Nullable SealedEntry entry) {

@@ -1,4 +1,4 @@
-package io.headgate.certificates.storage;
+package io.headgate.fleet.sealed;
 
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
@@ -36,12 +36,13 @@ import org.jspecify.annotations.Nullable;
  * changed something, and reads the directory again when it finds that file with a size that it does not expect. The
  * file {@code writing} exists while the writer has changes that it has not counted yet.
  */
-public final class DirectoryStorage implements CertificateStorage {
+public final class DirectoryStorage implements EntryStorage {
     /** Longer than a handover takes, so the other process is a second node with the same data directory. */
     private static final long LOCKED_OUT_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
+    private final EntryNamespace namespace;
     private final Path directory;
     private final Path changes;
     private final Path writing;
@@ -68,13 +69,17 @@ public final class DirectoryStorage implements CertificateStorage {
     private volatile @Nullable String problem;
 
     /** @param directory created by {@link #start} if it does not exist */
-    public DirectoryStorage(Path directory, EventLog events, TaskSupervisor tasks) {
+    public DirectoryStorage(EntryNamespace namespace, Path directory, EventLog events, TaskSupervisor tasks) {
+        this.namespace = namespace;
         this.directory = directory;
         this.events = events;
         changes = directory.resolve("changes");
         writing = directory.resolve("writing");
-        files = new EntryFiles(directory, events);
-        poller = tasks.task("certificate-directory", this::poll);
+        files = new EntryFiles(
+                directory,
+                events,
+                namespace.isReplaceable() ? null : namespace.wording().damagedFileAdvice());
+        poller = tasks.task(namespace.singular() + "-directory", this::poll);
     }
 
     @Override
@@ -139,8 +144,8 @@ public final class DirectoryStorage implements CertificateStorage {
         if (lockedOutSinceNanos == null) {
             lockedOutSinceNanos = System.nanoTime();
         } else if (System.nanoTime() - lockedOutSinceNanos > LOCKED_OUT_NANOS) {
-            problem = "another process has locked " + directory + ", so this node orders no certificates. Give each"
-                    + " node its own data directory (headgate run --data).";
+            problem = "another process has locked " + directory + ", so this node "
+                    + namespace.wording().noDuty() + ". Give each node its own data directory (headgate run --data).";
         }
     }
 
@@ -155,6 +160,7 @@ public final class DirectoryStorage implements CertificateStorage {
         deleted.removeIf(key -> found.containsKey(key) || files.isUnusable(key));
         found.entrySet().removeIf(each -> each.getValue().equals(entries.get(each.getKey())));
         deliver(found, deleted);
+        requireOpen().readabilityChanged();
         expectedChanges = count;
     }
 
@@ -205,15 +211,15 @@ public final class DirectoryStorage implements CertificateStorage {
 
     private Listener requireOpen() throws IOException {
         if (listener == null) {
-            throw new IOException("the certificate storage in " + directory + " is not open");
+            throw new IOException("the " + namespace.singular() + " storage in " + directory + " is not open");
         }
         return listener;
     }
 
     @Override
-    public synchronized void submit(String key, String json) throws IOException {
+    public synchronized void submit(String key, Entry entry) throws IOException {
         requireOpen();
-        change(Map.of(key, new Entry(json, null)), Set.of());
+        change(Map.of(key, entry), Set.of());
     }
 
     @Override
@@ -223,6 +229,11 @@ public final class DirectoryStorage implements CertificateStorage {
         if (last != null && last.lock.isValid()) {
             release(last.lock::release);
         }
+    }
+
+    @Override
+    public boolean isUnreadable(String key) {
+        return files.isUnreadable(key);
     }
 
     @Override

@@ -1,6 +1,6 @@
-package io.headgate.certificates.storage;
+package io.headgate.fleet.sealed;
 
-import io.headgate.certificates.storage.CertificateStorage.Entry;
+import io.headgate.fleet.sealed.EntryStorage.Entry;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Records what a storage delivers. Thread-safe. */
-final class RecordedEntries implements CertificateStorage.Listener {
+final class RecordedEntries implements EntryStorage.Listener {
     final Map<String, Entry> entries = new ConcurrentHashMap<>();
 
     /** Every write as its key and JSON, and every deletion as its key. */

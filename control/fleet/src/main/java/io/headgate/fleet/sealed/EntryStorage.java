@@ -1,4 +1,4 @@
-package io.headgate.certificates.storage;
+package io.headgate.fleet.sealed;
 
 import io.headgate.fleet.secrets.Secret;
 import java.io.IOException;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Keys are paths of printable ASCII, such as {@code certificates/*.example.com}, of at most 400 characters.
  */
-public interface CertificateStorage extends AutoCloseable {
+public interface EntryStorage extends AutoCloseable {
     /**
      * A stored value.
      *
@@ -26,6 +26,9 @@ public interface CertificateStorage extends AutoCloseable {
     interface Listener {
         /** Reports new, changed and deleted entries. An entry that cannot be unsealed is left out. */
         void changed(Map<String, Entry> written, Set<String> deleted);
+
+        /** Signals that {@link #isUnreadable} or {@link FleetStorage#hasSynchronized} may have changed. */
+        default void readabilityChanged() {}
     }
 
     /** The right to write, which at most one process has at a time. */
@@ -42,7 +45,7 @@ public interface CertificateStorage extends AutoCloseable {
         /** Returns the live nodes whose listeners have not yet returned from that version. */
         List<String> nodesBehind(long version) throws IOException;
 
-        /** Confirms that this is still the writer. Call it before each request that changes something at a CA. */
+        /** Confirms that this is still the writer. Call it before each request that changes something elsewhere. */
         void check() throws IOException;
     }
 
@@ -68,8 +71,13 @@ public interface CertificateStorage extends AutoCloseable {
     /** Stops being the writer, so that another process can take over at once. */
     void resign();
 
-    /** Stores an entry without a secret from any node, as a request to the writer, which deletes it. */
-    void submit(String key, String json) throws IOException;
+    /** Stores an entry from any node, as a request to the writer, which deletes it. */
+    void submit(String key, Entry entry) throws IOException;
+
+    /** Returns whether a value is stored that this node cannot read, so that the listener lacks it. Never blocks. */
+    default boolean isUnreadable(String key) {
+        return false;
+    }
 
     /** Returns what is wrong with the storage and what to do about it; empty if nothing is. */
     Optional<String> problem();

@@ -1,6 +1,6 @@
-package io.headgate.certificates.storage;
+package io.headgate.fleet.sealed;
 
-import io.headgate.certificates.storage.CertificateStorage.Entry;
+import io.headgate.fleet.sealed.EntryStorage.Entry;
 import io.headgate.fleet.secrets.SealingKeys;
 import io.headgate.fleet.secrets.SealingKeys.Sealed;
 import java.util.Objects;

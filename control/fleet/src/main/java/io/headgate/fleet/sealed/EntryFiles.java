@@ -1,10 +1,10 @@
-package io.headgate.certificates.storage;
+package io.headgate.fleet.sealed;
 
 import io.headgate.base.ErrorText;
 import io.headgate.base.Json;
 import io.headgate.base.PrivateFiles;
 import io.headgate.base.Sha256;
-import io.headgate.certificates.storage.CertificateStorage.Entry;
+import io.headgate.fleet.sealed.EntryStorage.Entry;
 import io.headgate.fleet.secrets.Secret;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
@@ -47,6 +47,9 @@ final class EntryFiles {
     private final Path directory;
     private final EventLog events;
 
+    /** The advice for a damaged file that has to stay; null if such a file is moved aside. */
+    private final @Nullable String damageAdvice;
+
     /** The problem of each file that could not be used, until its entry is read or written again. */
     private final Map<Path, String> problems = new ConcurrentSkipListMap<>();
 
@@ -69,6 +72,11 @@ final class EntryFiles {
     }
 
     EntryFiles(Path directory, EventLog events) {
+        this(directory, events, /* damageAdvice= */ null);
+    }
+
+    EntryFiles(Path directory, EventLog events, @Nullable String damageAdvice) {
+        this.damageAdvice = damageAdvice;
         this.directory = directory;
         this.events = events;
     }
@@ -100,14 +108,13 @@ final class EntryFiles {
     }
 
     /** Reads all entries without changing the directory, and fails at a file that cannot be used. */
-    SortedMap<String, Entry> readStrictly() throws IOException {
+    SortedMap<String, Entry> readStrictly(String advice) throws IOException {
         SortedMap<String, Entry> entries = new TreeMap<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
             for (Path file : files) {
                 Content content = StoredJson.parse(Files.readAllBytes(file), Content.class);
                 if (content == null || !isIntact(content, file)) {
-                    throw new IOException(file + " is damaged, or a newer release wrote it. Restore it, or move it away"
-                            + " to have its content obtained again.");
+                    throw new IOException(file + " is damaged, or a newer release wrote it. " + advice);
                 }
                 entries.put(content.key(), content.entry());
             }
@@ -126,6 +133,8 @@ final class EntryFiles {
         Header header = StoredJson.parse(bytes, Header.class);
         if (header != null && header.format() > FORMAT) {
             report(file, file + " was written by a newer release and is ignored. Upgrade this node.");
+        } else if (damageAdvice != null) {
+            report(file, file + " is damaged. " + damageAdvice);
         } else {
             String message = file + " is damaged and was moved to "
                     + moveAside(file).getFileName() + ". Its content is obtained again if it is needed.";
@@ -181,6 +190,11 @@ final class EntryFiles {
     /** Returns whether the entry's file could not be used, so that its absence from {@link #readAll} means nothing. */
     boolean isUnusable(String key) {
         return problems.containsKey(fileOf(key)) || movedAside.contains(fileOf(key));
+    }
+
+    /** Returns whether the entry has a file that could not be read. Thread-safe. */
+    boolean isUnreadable(String key) {
+        return !problems.isEmpty() && problems.containsKey(fileOf(key));
     }
 
     /** Returns the problem of the first file that has one. Thread-safe. */

@@ -1,11 +1,11 @@
-package io.headgate.certificates.storage;
+package io.headgate.fleet.sealed;
 
 import io.headgate.base.ErrorText;
 import io.headgate.base.task.TaskSupervisor;
-import io.headgate.certificates.storage.CertificateStoreLayout.Acknowledgement;
-import io.headgate.certificates.storage.EntryMirror.Summary;
-import io.headgate.certificates.storage.StorageSession.Batch;
 import io.headgate.fleet.leader.LeaderLease;
+import io.headgate.fleet.sealed.EntryLayout.Acknowledgement;
+import io.headgate.fleet.sealed.EntryMirror.Summary;
+import io.headgate.fleet.sealed.StorageSession.Batch;
 import io.headgate.fleet.secrets.SealingKeyChoice;
 import io.headgate.fleet.secrets.SealingKeyRow;
 import io.headgate.fleet.secrets.SealingKeys;
@@ -18,7 +18,6 @@ import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.io.Writer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -38,10 +37,13 @@ import org.jspecify.annotations.Nullable;
  * The storage of a node in a fleet: entries in the store, with their secrets sealed, and a copy on the node's disk.
  * While nothing changes, its follower only reads and renews its lease. Thread-safe.
  */
-public final class FleetStorage implements CertificateStorage {
+public final class FleetStorage implements EntryStorage {
     /** The time between checks of the store, the keys and the other nodes. */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
+    private final EntryNamespace namespace;
+    private final EntryNamespace.Wording wording;
+    private final EntryLayout layout;
     private final String node;
     private final String process;
     private final StoreAddress address;
@@ -53,7 +55,7 @@ public final class FleetStorage implements CertificateStorage {
     private final StoreFollower follower;
     private final AtomicReference<@Nullable LeaseHolder> writer = new AtomicReference<>();
 
-    /** Null while the node is not connected. Written by the thread, as are the next three, and read by any. */
+    /** Null while the node is not connected. Written by the thread, as are the next four, and read by any. */
     private volatile @Nullable StorageSession session;
 
     /** Null while the last attempt to connect has succeeded. */
@@ -61,6 +63,7 @@ public final class FleetStorage implements CertificateStorage {
 
     private volatile Map<String, Set<String>> keysByNode = Map.of();
     private volatile boolean needsResealing;
+    private volatile boolean hasSynchronized;
 
     /** Set once, before the thread starts. */
     private volatile Listener listener = (_, _) -> {};
@@ -74,16 +77,18 @@ public final class FleetStorage implements CertificateStorage {
      * @param keys polled for the node's current keys; supplies null if it has none
      */
     public FleetStorage(
+            EntryNamespace namespace,
             String node,
             TaskSupervisor tasks,
             StoreAddress address,
             Path copyDirectory,
             Supplier<@Nullable SealingKeys> keys,
             EventLog events) {
-        this(node, tasks, address, copyDirectory, keys, events, POLL_INTERVAL);
+        this(namespace, node, tasks, address, copyDirectory, keys, events, POLL_INTERVAL);
     }
 
     FleetStorage(
+            EntryNamespace namespace,
             String node,
             TaskSupervisor tasks,
             StoreAddress address,
@@ -91,6 +96,9 @@ public final class FleetStorage implements CertificateStorage {
             Supplier<@Nullable SealingKeys> keys,
             EventLog events,
             Duration pollInterval) {
+        this.namespace = namespace;
+        wording = namespace.wording();
+        layout = new EntryLayout(namespace);
         this.node = node;
         this.address = address;
         this.keys = keys;
@@ -98,10 +106,32 @@ public final class FleetStorage implements CertificateStorage {
 
         connectionProblem = "still connecting to the store at " + address;
         process = node + "/" + UUID.randomUUID();
-        copy = new LocalEntryCopy(copyDirectory, tasks, events);
-        mirror = new EntryMirror((written, deleted) -> listener.changed(written, deleted), copy);
+        copy = new LocalEntryCopy(namespace, copyDirectory, tasks, events);
+        mirror = new EntryMirror(new Forwarder(), copy);
         follower = new StoreFollower(
-                "certificate-store", tasks, this::connect, StoreFollower.Schedule.every(pollInterval), new Protocol());
+                namespace.singular() + "-store",
+                tasks,
+                this::connect,
+                StoreFollower.Schedule.every(pollInterval),
+                new Protocol());
+    }
+
+    private final class Forwarder implements Listener {
+        @Override
+        public void changed(Map<String, Entry> written, Set<String> deleted) {
+            listener.changed(written, deleted);
+        }
+
+        @Override
+        public void readabilityChanged() {
+            listener.readabilityChanged();
+        }
+    }
+
+    /** Returns the keys of the entries in the store. Blocks. */
+    public static List<String> readKeys(EntryNamespace namespace, Store store) {
+        var layout = new EntryLayout(namespace);
+        return store.range(layout.entries(), 0).stream().map(layout::entryKey).toList();
     }
 
     /**
@@ -109,9 +139,9 @@ public final class FleetStorage implements CertificateStorage {
      *
      * @throws IllegalStateException if it is damaged, or from a newer release
      */
-    public static Optional<String> readJson(Store store, String key) {
-        return store.get(CertificateStoreLayout.entry(key)).map(stored -> {
-            SealedEntry entry = CertificateStoreLayout.parse(stored, SealedEntry.class);
+    public static Optional<String> readJson(EntryNamespace namespace, Store store, String key) {
+        return store.get(new EntryLayout(namespace).entry(key)).map(stored -> {
+            SealedEntry entry = EntryLayout.parse(stored, SealedEntry.class);
             if (entry == null || entry.format() > SealedEntry.FORMAT) {
                 throw new IllegalStateException("the entry " + key + " is damaged, or a newer release wrote it");
             }
@@ -136,12 +166,17 @@ public final class FleetStorage implements CertificateStorage {
     private final class Protocol implements FollowerProtocol {
         @Override
         public FollowerProtocol.Session open(Store store, StoreWatches watches) {
-            var opened = new StorageSession(store, node, process, mirror, follower::wake);
+            var opened = new StorageSession(store, layout, node, process, mirror, follower::wake);
             int restored = opened.open(watches);
+            if (!hasSynchronized) {
+                hasSynchronized = true;
+                listener.readabilityChanged();
+            }
             if (restored > 0) {
                 events.publish(
-                        NodeEvent.Kind.CERTIFICATE,
-                        "the store had lost " + restored + " certificate entries, which this node has written back");
+                        namespace.eventKind(),
+                        "the store had lost " + restored + " " + namespace.singular()
+                                + " entries, which this node has written back");
             }
             opened.acknowledge();
             return new Following(opened);
@@ -150,8 +185,8 @@ public final class FleetStorage implements CertificateStorage {
         @Override
         public void failed(Throwable failure) {
             String reason = ErrorText.of(failure);
-            connectionProblem = "cannot synchronize certificates with the store at " + address + ": " + reason
-                    + ". This node serves the certificates that it has.";
+            connectionProblem = "cannot synchronize " + wording.content() + " with the store at " + address + ": "
+                    + reason + ". This node serves the " + wording.content() + " that it has.";
         }
     }
 
@@ -234,24 +269,25 @@ public final class FleetStorage implements CertificateStorage {
 
     private Optional<String> reasonNotToWrite(Summary summary) {
         if (summary.keys() == null) {
-            return Optional.of("this node has no sealing keys, so it cannot use managed certificates. Set"
-                    + " node.sealing-keys in its node file.");
+            return Optional.of("this node has no sealing keys, so it cannot use " + wording.feature()
+                    + ". Set node.sealing-keys in its node file.");
         }
         if (summary.hasNewerFormat()) {
-            return Optional.of("a newer release has stored certificates that this node cannot read. Upgrade it.");
+            return Optional.of(
+                    "a newer release has stored " + wording.content() + " that this node cannot read. Upgrade it.");
         }
         List<String> missing = choice(summary).missing();
         return missing.isEmpty()
                 ? Optional.empty()
                 : Optional.of(summary.keys().file() + " lacks the sealing key " + String.join(", ", missing)
-                        + ", so this node cannot read all certificates and orders none. Copy the key from another"
-                        + " node, or from the file that was saved with the store's backup.");
+                        + ", so this node cannot read all " + wording.content() + " and " + wording.noDutyBriefly()
+                        + ". Copy the key from another node, or from the file that was saved with the store's backup.");
     }
 
-    private static Optional<String> damage(Summary summary) {
+    private Optional<String> damage(Summary summary) {
         return Optional.ofNullable(summary.damaged())
-                .map(key -> "the value of " + CertificateStoreLayout.entry(key).text()
-                        + " in the store is damaged and is ignored. Delete that key to have it obtained again.");
+                .map(key -> "the value of " + layout.entry(key).text() + " in the store is damaged and is ignored. "
+                        + wording.damagedValueAdvice());
     }
 
     @Override
@@ -323,14 +359,34 @@ public final class FleetStorage implements CertificateStorage {
     }
 
     @Override
-    public void submit(String key, String json) throws IOException {
+    public void submit(String key, Entry entry) throws IOException {
         EntryKeys.check(key);
         long _ = call(() -> {
             StorageSession current = requireSession();
-            long commit = current.commit(_ -> new Batch(Map.of(key, SealedEntry.of(json)), Set.of()));
+            SealedEntry sealed = entry.secret() == null ? SealedEntry.of(entry.json()) : seal(key, entry);
+            long commit = current.commit(_ -> new Batch(Map.of(key, sealed), Set.of()));
             current.await(commit);
             return commit;
         });
+    }
+
+    private SealedEntry seal(String key, Entry entry) throws IOException {
+        Summary summary = requireWritable();
+        return SealedEntry.of(
+                key,
+                entry,
+                Objects.requireNonNull(summary.keys()),
+                choice(summary).active().orElseThrow());
+    }
+
+    @Override
+    public boolean isUnreadable(String key) {
+        return mirror.isUnreadable(key);
+    }
+
+    /** Returns whether the listener has seen the store's content since this was started. Never blocks. */
+    public boolean hasSynchronized() {
+        return hasSynchronized;
     }
 
     @Override
@@ -349,8 +405,13 @@ public final class FleetStorage implements CertificateStorage {
 
     /** Waits, for a bounded time, until the first attempt to connect to the store has succeeded or failed. */
     public void awaitFirstConnection() throws IOException {
+        awaitFirstConnection(StoreAddress.DEFAULT_TIMEOUT);
+    }
+
+    /** Like {@link #awaitFirstConnection()}, for at most this long. */
+    public void awaitFirstConnection(Duration timeout) throws IOException {
         boolean _ = call(() -> {
-            follower.awaitFirstAttempt(StoreAddress.DEFAULT_TIMEOUT);
+            follower.awaitFirstAttempt(timeout);
             return true;
         });
     }
@@ -405,7 +466,7 @@ public final class FleetStorage implements CertificateStorage {
         }
 
         private IOException deposed() {
-            return new IOException(node + " is no longer the node that orders certificates");
+            return new IOException(node + " is no longer the node that " + wording.duty());
         }
 
         @Override
@@ -451,7 +512,7 @@ public final class FleetStorage implements CertificateStorage {
                     lease.check(transaction);
                     Map<String, SealedEntry> resealed = new HashMap<>();
                     for (String key : outdated) {
-                        StorageSession.entry(transaction, key)
+                        session.entry(transaction, key)
                                 .flatMap(entry -> entry.resealed(key, own, keyId))
                                 .ifPresent(entry -> resealed.put(key, entry));
                     }
