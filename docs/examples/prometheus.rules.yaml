@@ -192,6 +192,47 @@ groups:
           summary: "{{ $labels.instance }} cannot read or write managed certificates"
           do: "Run headgate status for the reason."
 
+      - alert: HeadgateZoneBogus
+        expr: max by (job, zone) (headgate_dnssec_bogus) == 1
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "The parent's DS record matches no key of {{ $labels.zone }}, so resolvers reject the zone"
+          do: "Run headgate dnssec status {{ $labels.zone }}."
+      - alert: HeadgateZoneKeysUnavailable
+        expr: headgate_dnssec_state{state="unavailable"} == 1
+        for: 2m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} cannot read the keys of {{ $labels.zone }}, and returns SERVFAIL"
+          do: "Run headgate dnssec status on that node for the reason."
+      - alert: HeadgateZoneKeysNeedAttention
+        expr: >-
+          max by (job, zone) (headgate_dnssec_warnings + headgate_dnssec_action_needed) > 0
+          or max by (job, zone) (headgate_dnssec_waiting{reason=~"nodes|name-servers"}) == 1
+        for: 1d
+        labels: { severity: ticket }
+        annotations:
+          summary: "The keys of {{ $labels.zone }} have a warning, or wait for a server or the registrar"
+          do: "Run headgate dnssec status {{ $labels.zone }} for the next step."
+      - alert: HeadgateZoneKeysNotManaged
+        expr: >-
+          time() - max by (job, zone) (headgate_dnssec_checked_timestamp_seconds) > 3 * 3600
+          or max by (job, zone) (headgate_dnssec_state{state="pending"}) == 1
+          or headgate_dnssec_storage_up == 0
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: "DNSSEC keys cannot be stored, or their delegation is no longer checked"
+          do: "Run headgate status for the reason."
+      - alert: HeadgateSigningOverloaded
+        expr: rate(headgate_dnssec_overloaded_total[5m]) > 0
+        for: 10m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} cannot sign denials as fast as they are queried"
+          do: "Check for a flood of random names, or add nodes."
+
       - alert: HeadgateScalingBlocked
         expr: >-
           max by (job, scaling) (headgate_scaling_blocked{cause=~"paused|competing-autoscaler|backoff|actuator"}) == 1

@@ -29,7 +29,7 @@ final class GroupedHelp extends Help {
               cluster, nodes, context  Create a cluster; list its nodes; select one
               certs, token, secret     Manage certificates, admin tokens, the nodes' secret
             Manage traffic and data:
-              dns, limit, l4           Inspect DNS steering, rate limits, kernel forwarding
+              dns, dnssec, limit, l4   Inspect DNS, zone keys, limits, kernel forwarding
               cache, scale, delivery   Purge the cache; manage autoscaling, event delivery
               store, sql               Run or query the etcd-compatible store; run SQL
             Upgrade and fail over:

@@ -22,6 +22,7 @@ import io.headgate.cli.config.WhyCommand;
 import io.headgate.cli.coordination.CoordinationCommand;
 import io.headgate.cli.delivery.DeliveryCommand;
 import io.headgate.cli.dns.DnsCommand;
+import io.headgate.cli.dnssec.DnssecCommand;
 import io.headgate.cli.drill.CanaryCommand;
 import io.headgate.cli.drill.DrillCommand;
 import io.headgate.cli.limit.LimitCommand;
@@ -72,6 +73,7 @@ public final class Main {
             entry(DemoShopCommand.NAME, () -> new CommandLine(new DemoShopCommand())),
             entry("diff", () -> new CommandLine(new ConfigDiffCommand())),
             entry("dns", () -> new CommandLine(new DnsCommand())),
+            entry("dnssec", () -> new CommandLine(new DnssecCommand())),
             entry("drain", DrainCommand::drain),
             entry("drill", DrillCommand::commandLine),
             entry("explain", () -> new CommandLine(new ExplainRequestCommand())),

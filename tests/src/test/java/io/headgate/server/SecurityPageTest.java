@@ -164,6 +164,19 @@ class SecurityPageTest {
             entry("A pool cannot", "ExposureGuardTest aPoolCannotAuthenticateWithTheKeyOfItsNode"),
             entry("Managed private", "FleetStorageTest noPrivateKeyIsInTheStoreItsHistoryABackupOrTheLocalCopy"),
             entry("On a standalone", "DirectoryStorageTest entriesWithAnyKeySurviveARestartInPrivateFiles"),
+            entry(
+                    "DNSSEC private keys appear",
+                    "DnssecNodeTest oneSettingSignsAZoneWhichStaysSignedWithoutItAndShowsNoPrivateKey"),
+            entry(
+                    "DNSSEC private keys are",
+                    "DnssecFleetTest signingNeedsSealingKeysWhichCanBeRotatedAndNodesRepairAnEmptiedStore"),
+            entry(
+                    "No change of the configuration unsigns",
+                    "DnssecFleetTest afterARollbackANewNodeSignsFromItsFirstAnswerAndOneWithoutTheKeysFails"),
+            entry(
+                    "A node that cannot read a signed",
+                    "NodeKeysTest withoutTheStoreOnlyAZoneThatCannotHaveADsRecordIsAnsweredUnsigned"),
+            entry("A rehearsal queries no", "NodeKeysTest aRehearsalSignsWithItsOwnKeyAndQueriesNoServer"),
             entry("No route may", "NodeFileTest theSealingKeysAreAPrivateFileThatIsWatchedAndNeverServed"),
             entry("An issuer's", "TlsSettingsTest aSharedConfigurationIsConfinedToNodeFiles"),
             entry("The local CA", "LocalAuthorityTest theRootVerifiesACertificateForServersOnly"),

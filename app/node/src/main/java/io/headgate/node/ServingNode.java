@@ -32,6 +32,7 @@ import io.headgate.node.api.RolloutApi;
 import io.headgate.node.api.RoutingApi;
 import io.headgate.node.console.ConsoleComponent;
 import io.headgate.node.dns.DnsNode;
+import io.headgate.node.dnssec.DnssecComponent;
 import io.headgate.node.kernel.KernelListeners;
 import io.headgate.node.sites.SitesComponent;
 import io.headgate.node.sql.SqlListener;
@@ -131,6 +132,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             components.add(new TracingComponent(context, System.getenv()));
             dns = components.add(
                     new DnsNode(context.workers(), context.name(), proxy.health(), events, context.tasks()));
+            components.add(new DnssecComponent(context, dns));
             var transfers = components.add(new TransferComponent(context, dns));
             components.add(new CertificateComponent(context, transfers));
             components.add(

@@ -109,6 +109,10 @@ dns:
         retry: 15m
         expire: 336h
         negative-ttl: 5m
+      dnssec:
+        key-lifetime: 365d
+        parent: [192.0.2.1]
+        name-servers: ["192.0.2.53:53"]
       records:
         "@": { MX: ["10 mail", "20 mail.example.net"], TXT: "v=spf1 mx -all", CAA: '0 issue "ca.example.net"' }
         ns1: { A: "192.0.2.53", AAAA: "2001:db8::53" }

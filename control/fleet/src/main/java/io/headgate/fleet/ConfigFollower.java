@@ -6,6 +6,7 @@ import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.leader.SingletonController;
 import io.headgate.fleet.membership.LocalConfigCopy;
 import io.headgate.fleet.membership.NodeReport;
+import io.headgate.fleet.sealed.EntryNamespace;
 import io.headgate.fleet.secrets.FleetSecrets;
 import io.headgate.fleet.secrets.SealingKeys;
 import io.headgate.fleet.secrets.SecretRepository;
@@ -29,6 +30,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +48,7 @@ public final class ConfigFollower implements AutoCloseable {
     private static final int MAX_LOGGED_KEYS = 100;
 
     private static final Bytes ROLLOUT_KEYS = Bytes.of(ConfigRepository.ROLLOUT_ROOT);
+    private static final Bytes DNSSEC_NOTICE = EntryNamespace.DNSSEC.notice();
 
     private final NodeIdentity node;
     private final EventLog events;
@@ -82,6 +85,9 @@ public final class ConfigFollower implements AutoCloseable {
 
         /** Signals that the keys that direct rollouts may have been written. Called on any thread. */
         default void onRolloutNotice() {}
+
+        /** Receives the keys of the DNSSEC entries in the store, before the first configuration of a connection. */
+        default void onDnssecEntries(List<String> keys) {}
 
         /** Receives the reports of all live nodes. */
         void onNodes(List<NodeReport> nodes);
@@ -199,6 +205,7 @@ public final class ConfigFollower implements AutoCloseable {
         /** The newest revision that the watch has delivered, until it is read; otherwise null. */
         private final AtomicReference<ConfigRepository.@Nullable WatchUpdate> watched = new AtomicReference<>();
 
+        private final AtomicBoolean hasDnssecNotice = new AtomicBoolean(true);
         private List<KeyRange> urgent = List.of();
         private int addedControllers;
         private int nameConflicts;
@@ -209,6 +216,9 @@ public final class ConfigFollower implements AutoCloseable {
                 ConfigRepository.WatchUpdate update = ConfigRepository.WatchUpdate.of(changes);
                 if (update != null) {
                     watched.set(update);
+                }
+                if (changes.stream().anyMatch(change -> change.current().key().equals(DNSSEC_NOTICE))) {
+                    hasDnssecNotice.set(true);
                 }
                 if (changes.stream().anyMatch(change -> change.current().key().startsWith(ROLLOUT_KEYS))) {
                     owner.onRolloutNotice();
@@ -229,6 +239,9 @@ public final class ConfigFollower implements AutoCloseable {
             if (isPoll) {
                 owner.accept(sync.secrets());
             }
+            if (hasDnssecNotice.getAndSet(false)) {
+                readDnssecEntries();
+            }
             ConfigRepository.WatchUpdate update = watched.getAndSet(null);
             if (isPoll || update != null) {
                 readConfiguration(update);
@@ -248,6 +261,15 @@ public final class ConfigFollower implements AutoCloseable {
                     runControllers();
                 }
                 updateLink(Link.UP);
+            }
+        }
+
+        private void readDnssecEntries() {
+            try {
+                owner.onDnssecEntries(sync.dnssecEntries());
+            } catch (RuntimeException e) {
+                hasDnssecNotice.set(true);
+                throw e;
             }
         }
 

@@ -11,6 +11,7 @@ import io.headgate.fleet.leader.SingletonController;
 import io.headgate.fleet.membership.LocalConfigCopy;
 import io.headgate.fleet.membership.NodeRegistry;
 import io.headgate.fleet.membership.NodeReport;
+import io.headgate.fleet.sealed.EntryNamespace;
 import io.headgate.fleet.secrets.FleetSecrets;
 import io.headgate.fleet.secrets.SecretRepository;
 import io.headgate.fleet.store.RangeMirror;
@@ -200,6 +201,18 @@ public final class ConfigSync implements AutoCloseable {
         List<Bytes> keys = List.copyOf(unparsable);
         unparsable.clear();
         return keys;
+    }
+
+    /** Returns the keys of the DNSSEC entries; empty if this node's role may not read them, and so signs nothing. */
+    List<String> dnssecEntries() {
+        try {
+            return EntryNamespace.DNSSEC.readKeys(store);
+        } catch (Unavailable failed) {
+            if (failed.reason() != Unavailable.Reason.DENIED) {
+                throw failed;
+            }
+            return List.of();
+        }
     }
 
     /** Returns the store's writer records. */

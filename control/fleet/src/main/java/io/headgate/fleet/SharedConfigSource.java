@@ -69,6 +69,7 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
     private final LocalCopyWriter copyWriter;
     private final CandidateSlot candidates;
     private final CopySelector copies;
+    private final SignedZoneList signedZones;
     private final NodeKeyring secrets = new NodeKeyring(this::onSecretsChanged);
 
     /** The numbers of the secrets in use; null until the first is loaded. Guarded by this. */
@@ -119,6 +120,7 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
         this.events = events;
         this.onChange = onChange;
         this.isStandby = isStandby;
+        signedZones = new SignedZoneList(data, events);
         candidates = new CandidateSlot(onChange);
         LocalConfigCopy kept = LocalConfigCopy.load(data).orElse(null);
         copies = new CopySelector(candidates, kept, onChange);
@@ -155,6 +157,11 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
         }
 
         @Override
+        public void onDnssecEntries(List<String> keys) {
+            signedZones.update(keys);
+        }
+
+        @Override
         public void onNodes(List<NodeReport> found) {
             nodes = List.copyOf(found);
         }
@@ -179,6 +186,11 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
     /** Returns the reports of the live nodes, including this one, as of the last poll. */
     public List<NodeReport> nodes() {
         return nodes;
+    }
+
+    /** Returns the keys of the DNSSEC entries in the store, as last seen, also by an earlier process. */
+    public Set<String> dnssecEntries() {
+        return signedZones.keys();
     }
 
     /** Returns the cipher that encrypts and authenticates messages between nodes. */

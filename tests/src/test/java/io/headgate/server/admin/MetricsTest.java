@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.headgate.cache.node.CacheRow;
 import io.headgate.component.NodeComponent;
 import io.headgate.component.StatusRows;
+import io.headgate.dns.server.SigningStats;
 import io.headgate.dns.transfer.SecondaryTracker;
 import io.headgate.drill.run.ReadinessStatus;
 import io.headgate.fleet.config.ConfigEditor;
@@ -15,6 +16,8 @@ import io.headgate.kubernetes.node.KubernetesRow;
 import io.headgate.member.backup.BackupRecord;
 import io.headgate.member.backup.BackupRow;
 import io.headgate.node.anycast.AnycastRow;
+import io.headgate.node.dnssec.SignedZoneRow;
+import io.headgate.node.dnssec.SigningRow;
 import io.headgate.node.sites.SiteStatusRow;
 import io.headgate.node.sql.SqlRow;
 import io.headgate.node.status.AccessLogDestinationRow;
@@ -170,6 +173,13 @@ final class MetricsTest {
         }
     }
 
+    private static SignedZoneRow signedZone() {
+        Instant time = Instant.EPOCH;
+        var advice = new SignedZoneRow.Advice("caches", time, "", List.of(), null, List.of(), /* isBogus= */ false);
+        var records = new SignedZoneRow.Records(List.of(), List.of(), List.of());
+        return new SignedZoneRow("example.com", "signing", true, false, List.of(), time, time, advice, records, time);
+    }
+
     private static MeasuredMapRow measuredMap() {
         var site = new MapSiteRow("world", "east", "requests", 1L, 1L, 2L, 2L, "");
         Instant time = Instant.EPOCH;
@@ -236,6 +246,8 @@ final class MetricsTest {
                 status.put(
                         AnycastRow.RELATION,
                         new AnycastRow("192.0.2.10", /* isAnnounced= */ true, 1L, /* problem= */ null));
+                status.put(SignedZoneRow.RELATION, signedZone());
+                status.put(SigningRow.RELATION, new SigningRow(/* problem= */ null, SigningStats.NONE));
                 status.put(MeasuredMapRow.RELATION, measuredMap());
                 status.put(TransferRow.RELATION, new TransferRow("example.com", 7L, 1, 0, 0, null));
                 status.put(

@@ -188,6 +188,8 @@ class CoordinationTableTest {
                 case SCALE -> scales(store);
                 case SERVE_CERTIFICATE -> new IsolatedCertificateManager(folder).serves(store);
                 case ORDER_CERTIFICATE -> new IsolatedCertificateManager(folder).orders(store);
+                case SIGN_ZONE -> new IsolatedZoneKeys(folder).areAvailable(store);
+                case ROLL_ZONE_KEYS -> new IsolatedZoneKeys(folder).canChange(store);
                 case RESUME_SESSION -> rotatesTicketKeys(store);
                 case PUBLISH -> commitsAlone(_ -> EventCluster.append(new byte[1]));
                 // A sender starts attempts only while this command renews its lease.

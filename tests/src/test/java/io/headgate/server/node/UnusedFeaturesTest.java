@@ -23,6 +23,7 @@ final class UnusedFeaturesTest {
     /** The subpackage {@code node} has the component and the status columns, which every node needs. */
     private static final Pattern OF_UNUSED_FEATURES = Pattern.compile(
             "(io[.]headgate[.](certificates|kubernetes|sql|pgwire|delivery|events|console|tracing|cache)(?![.]node[.])"
+                    + "|io[.]headgate[.](dns[.]rollover|fleet[.]sealed)"
                     + "|io[.]headgate[.]proxy[.](quic|http3)|io[.]netty[.]handler[.]codec[.](quic|http3)"
                     + "|org[.](shredzone|bouncycastle|apache[.]kafka|commonmark|projectnessie))[.].*");
 

@@ -103,6 +103,9 @@ public final class ReferenceCommand implements Callable<Integer> {
     @Option(names = "--capacity", description = "Instead of faults, move the load of autoscaled pools to another site.")
     private boolean capacity;
 
+    @Option(names = "--dnssec", description = "Sign the zone, and let the clients' resolver validate every answer.")
+    private boolean dnssec;
+
     @Option(names = "--without-agents", description = "Run PostgreSQL without fencing agents.")
     private boolean withoutAgents;
 
@@ -202,6 +205,7 @@ public final class ReferenceCommand implements Callable<Integer> {
                 "-Dkeep=" + (keep || onCall != null),
                 "-Drollouts=" + (rollouts != null)));
         command.add("-Dincidents=" + hasIncidents());
+        command.add("-Ddnssec=" + dnssec);
         command.add("-Dcapacity=" + capacity);
         command.add("-Doncall=" + (onCall != null));
         if (onCall != null || (keep && incidents != null)) {
@@ -244,6 +248,10 @@ public final class ReferenceCommand implements Callable<Integer> {
         Path scripts = ROOT.resolve("tests/src/test/resources/io/headgate/server/reference");
         StorePrograms.run("cp", "-R", scripts.toString(), directory + "/bin");
         StorePrograms.run("cp", "-R", EXAMPLE.toString(), directory + "/office");
+        if (dnssec) {
+            Path shop = directory.resolve("office/shop.yaml");
+            Files.writeString(shop, ReferenceSigning.configuration(Files.readString(shop)));
+        }
         if (withoutAgents) {
             Path plan = directory.resolve("office/plan.yaml");
             Files.writeString(plan, Files.readString(plan).replaceFirst(" *guard: .*\n", ""));

@@ -39,6 +39,12 @@ class ReferenceDeploymentTest {
         assertPasses("--capacity");
     }
 
+    @Test
+    @Timeout(value = 45, unit = TimeUnit.MINUTES)
+    void aSignedZoneValidatesDuringAFailoverAndTheLossOfANode() {
+        assertPasses("--dnssec", "--faults=failover,kill:east");
+    }
+
     private static void assertPasses(String... arguments) {
         Counterparts.require(ReferenceCommand.PROGRAMS.toArray(String[]::new));
         assumeTrue(ReferenceCommand.canCreateNamespaces(), "no network namespaces");

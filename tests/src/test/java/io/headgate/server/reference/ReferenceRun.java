@@ -56,6 +56,10 @@ final class ReferenceRun {
         boolean hasAgents = Boolean.getBoolean("agents");
         var deployment = new ReferenceDeployment(logs, hasAgents);
         deployment.start();
+        boolean isSigned = Boolean.getBoolean("dnssec");
+        if (isSigned) {
+            ReferenceSigning.startValidating(deployment);
+        }
         // Only agents can protect a client that ignores DNS from a node that has not yet learned of a promotion.
         List<String> names = hasAgents ? List.of(RESOLVING, "east", "west") : List.of(RESOLVING);
         var run = new ReferenceRun(
@@ -84,6 +88,9 @@ final class ReferenceRun {
         } else {
             hasPassed = steps.isEmpty()
                     || run.test(steps.stream().map(SiteFault::parse).toList());
+        }
+        if (isSigned) {
+            hasPassed &= ReferenceSigning.check(deployment, logs);
         }
         if (Boolean.getBoolean("keep")) {
             progress("ready; Ctrl-C removes everything. For a shell at the office, or to run a command there:");

@@ -438,8 +438,14 @@ final class ClusterSeedTest {
                         replica: { requests: 10 }
                         actuator: { exec: { command: [/bin/true, "{to}"] } }
                     hosts: { shop.example.test: { tls: pebble, routes: [{ pool: app }] } }
+                    dns:
+                      bind: ["127.0.0.1:%6$d"]
+                      zones:
+                        example.test:
+                          name-servers: [ns.example.net]
+                          dnssec: { parent: none, name-servers: ["127.0.0.1:%6$d"] }
                     """.formatted(
-                            adminSection(), web, secure, ca.directoryUrl(), pebble.directoryCaFile()));
+                    adminSection(), web, secure, ca.directoryUrl(), pebble.directoryCaFile(), FreePorts.next()));
             NodeProcess standalone = start("m1");
             Await.until(
                     START,
@@ -455,10 +461,21 @@ final class ClusterSeedTest {
                     HttpResponse.BodyHandlers.ofString());
             assertThat(session.statusCode()).as(session.body()).isEqualTo(200);
             int registrations = ca.received(AcmeStandIn.Step.NEW_ACCOUNT).size();
+            String zoneKey = succeed("dnssec status example.test" + asAdmin())
+                    .lines()
+                    .filter(line -> line.startsWith("key:"))
+                    .findFirst()
+                    .orElseThrow();
             stop(standalone);
 
-            assertThat(init("")).contains("managed certificates", "autoscaling state", "console sessions");
+            assertThat(init(""))
+                    .contains("managed certificates", "DNSSEC keys", "autoscaling state", "console sessions");
             start("m1");
+            assertThat(succeed("dnssec status example.test" + asAdmin())).contains(zoneKey);
+            Await.until(START, () -> "the zone's state names the new node only", () -> {
+                String state = succeed("store get /headgate/dnssec/data/entry/keys/example.test." + operator());
+                return state.contains("\"m1\\\"") && !state.contains("this node");
+            });
 
             awaitReplicas(7);
             assertThat(succeed("store get /headgate/scaling/sizes/wishes/app" + operator()))

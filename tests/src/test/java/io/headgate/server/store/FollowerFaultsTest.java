@@ -47,6 +47,7 @@ class FollowerFaultsTest {
             "configuration",
             "cache-purges",
             "certificate-store",
+            "dnssec-store",
             "limit-control",
             "limit-shares",
             "map-follower",
@@ -115,7 +116,10 @@ class FollowerFaultsTest {
                 dns:
                   bind: ["127.0.0.1:%4$d"]
                   maps: { world: { measured: {} } }
-                  zones: { example.com: { name-servers: [ns.example.net] } }
+                  zones:
+                    example.com:
+                      name-servers: [ns.example.net]
+                      dnssec: { parent: none, name-servers: ["127.0.0.1:%4$d"] }
                 limits:
                   rate: { scope: global, rate: 1000/s }
                   plan: { quota: 1000000/month }

@@ -30,7 +30,7 @@
  *   <li><b>Valid after construction.</b> The constructors of records, zones and hosts report what is wrong and where.
  * </ul>
  *
- * <p>Not supported: dynamic updates and DNSSEC. A query that asks for DNSSEC gets the unsigned answer.
+ * <p>Not supported: dynamic updates.
  *
  * <h2>Using a responder</h2>
  *

@@ -131,6 +131,15 @@ public enum CoordinationTable {
             Needs.COMMITMENT,
             "a leader that writes each step to the store",
             "only on the side with a quorum; another node takes over"),
+    SIGN_ZONE(
+            "sign DNS answers",
+            "the node's encrypted copy of the zone's keys",
+            "continues, also after a restart, but without rollovers"),
+    ROLL_ZONE_KEYS(
+            "generate, roll or import DNSSEC keys",
+            Needs.COMMITMENT,
+            "a conditional write of each step to the store",
+            "only on the side with a quorum; a rollover waits"),
     RESUME_SESSION(
             "resume a TLS session, rotate ticket keys",
             "each node's own schedule of keys",
@@ -217,8 +226,15 @@ public enum CoordinationTable {
     /** What it promises, as far as coordination goes; whether it needs any follows from this. */
     Specification<?, ?> model() {
         return switch (this) {
-            case ROUTE, START, TAIL, SERVE_CACHED, SERVE_MAP, SERVE_CERTIFICATE, RESUME_SESSION, RENEW_MACHINE ->
-                ConsistencyModel.CAUSAL.of(StandardObjects.register(2));
+            case ROUTE,
+                    START,
+                    TAIL,
+                    SERVE_CACHED,
+                    SERVE_MAP,
+                    SERVE_CERTIFICATE,
+                    SIGN_ZONE,
+                    RESUME_SESSION,
+                    RENEW_MACHINE -> ConsistencyModel.CAUSAL.of(StandardObjects.register(2));
             case HEALTH ->
                 new StateGuarantee<>(
                         StandardObjects.set(2, /* removes= */ false), "stays found", (a, b) -> b.containsAll(a));
@@ -238,6 +254,7 @@ public enum CoordinationTable {
                     CLAIM_REFRESH,
                     SCALE,
                     ORDER_CERTIFICATE,
+                    ROLL_ZONE_KEYS,
                     DELIVER,
                     ENROL,
                     REQUEST_CAPACITY,

@@ -3,6 +3,7 @@ package io.headgate.cli.node;
 import io.headgate.admin.CertificateExpiry;
 import io.headgate.base.UnitText;
 import io.headgate.cli.delivery.DeliveryText;
+import io.headgate.cli.dnssec.SignedZoneText;
 import io.headgate.configuration.filter.FilterTypes;
 import io.headgate.configuration.filter.spi.FilterRow;
 import io.headgate.configuration.filter.spi.RouteFilterType;
@@ -84,6 +85,7 @@ public final class StatusText {
             switch (name) {
                 case "delivery" -> text.append("\nDELIVERY\n").append(DeliveryText.status(row));
                 case "dns" -> dns(text, row);
+                case "signing" -> signing(text, row, status.rows("signedZones"));
                 default -> part.relation().title().ifPresent(title -> section(text, title, TextTable.of(List.of(row))));
             }
         }
@@ -94,6 +96,14 @@ public final class StatusText {
         section(text, "ZONES", TextTable.of(dns.rows("zones")));
         section(text, "MAPS", TextTable.of(dns.rows("maps")));
         section(text, "HOSTS BY SITE", TextTable.of(dns.rows("hosts")));
+    }
+
+    private static void signing(StringBuilder text, RowCells signing, List<RowCells> zones) {
+        text.append("\nDNSSEC\n");
+        if (signing.has("problem")) {
+            line(text, "PROBLEM: " + signing.text("problem"));
+        }
+        text.append(zones.isEmpty() ? "no signed zones\n" : SignedZoneText.table(zones));
     }
 
     private static void section(StringBuilder text, String title, TextTable table) {

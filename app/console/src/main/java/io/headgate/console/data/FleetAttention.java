@@ -42,6 +42,7 @@ final class FleetAttention {
                 fleet.rows().rows("concurrency_limits"), fleet.traffic(), fleet::isPerKey));
         attention.items.addAll(CertificateAttention.of(
                 fleet.rows().rows("certificates"), fleet.rows().rows("managed_certificates"), now));
+        attention.items.addAll(DnssecAttention.of(fleet.rows().rows("signed_zones")));
         attention.checkControllers();
         attention.checkTasks();
         attention.items.addAll(CacheAttention.of(fleet));

@@ -34,6 +34,7 @@ public final class FleetSnapshot implements FleetData {
             "dns_sites",
             "zone_transfers",
             "dns_secondaries",
+            "signed_zones",
             "recent_errors",
             TrafficHistoryTables.CURRENT,
             TrafficHistoryTables.KEPT,

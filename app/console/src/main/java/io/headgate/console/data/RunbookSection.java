@@ -28,6 +28,7 @@ public enum RunbookSection {
     OVERLOAD("a-site-is-overloaded"),
     MEASURED_MAP("a-measured-map-is-not-updated"),
     SECONDARY("a-dns-secondary-lags"),
+    DNSSEC("a-signed-zone-has-a-problem"),
     WRITER("a-data-store-has-no-writer-or-the-wrong-one"),
     NODE_LOST("a-node-is-lost"),
     NODE_SILENT("a-node-does-not-respond-to-queries"),

@@ -77,6 +77,7 @@ final class OverviewPage {
                 .addUnlessEmpty(writers(request, fleet))
                 .addUnlessEmpty(dns(fleet.dns()))
                 .addUnlessEmpty(secondaries(fleet))
+                .addUnlessEmpty(signedZones(request, fleet))
                 .add(nodes(request, fleet))
                 .addUnlessEmpty(absentNodes(request, absent));
     }
@@ -278,6 +279,27 @@ final class OverviewPage {
                 ? Cell.UNKNOWN
                 : Cell.of(fraction(endpoints.available(), endpoints.total()))
                         .withBar(0, (double) endpoints.available() / endpoints.total(), StatusLevel.GOOD);
+    }
+
+    private static DataTable<RowGroup> signedZones(PageRequest request, FleetSnapshot fleet) {
+        return new DataTable<>("Signed zones", RowGroup.of(fleet.rows().rows("signed_zones"), "zone", "state"))
+                .paged(request.self(), "zones")
+                .keyedBy(zone -> zone.text("zone") + " " + zone.text("state"))
+                .column("Zone", zone -> Cell.of(zone.text("zone")))
+                .column(
+                        "State",
+                        zone -> Cell.badge(zoneLevel(zone.first()), zone.text("state"))
+                                .withNote(zone.text("summary")))
+                .column(
+                        "DS record",
+                        zone -> Cell.code(String.join(", ", zone.first().texts("ds"))));
+    }
+
+    private static StatusLevel zoneLevel(DataRow zone) {
+        if (zone.flag("is_bogus") || zone.text("state").equals("unavailable")) {
+            return StatusLevel.BAD;
+        }
+        return zone.flag("is_secure") ? StatusLevel.GOOD : StatusLevel.NEUTRAL;
     }
 
     private static DataTable<DataRow> dns(DnsOverview dns) {

@@ -34,6 +34,8 @@ import io.headgate.kubernetes.node.KubernetesRow;
 import io.headgate.member.backup.BackupRow;
 import io.headgate.node.anycast.AnycastRow;
 import io.headgate.node.dns.DnsRow;
+import io.headgate.node.dnssec.SignedZoneRow;
+import io.headgate.node.dnssec.SigningRow;
 import io.headgate.node.kernel.KernelEndpointRow;
 import io.headgate.node.sites.SiteStatusRow;
 import io.headgate.node.sites.WriterRow;
@@ -293,6 +295,11 @@ public record NodeStatus(
                     reportedPart("dns", "DNS server status; null if the node serves no DNS.", DnsRow.RELATION),
                     reportedRows("zoneTransfers", "Zones that secondaries may transfer.", TransferRow.RELATION),
                     reportedRows("dnsSecondaries", "The notified secondaries of each zone.", SecondaryRow.RELATION),
+                    reportedRows(
+                            "signedZones",
+                            "Zones that are configured as signed or have DNSSEC keys.",
+                            SignedZoneRow.RELATION),
+                    reportedPart("signing", "State of DNSSEC signing; null if it is unused.", SigningRow.RELATION),
                     reportedRows("measuredMaps", "Measured DNS maps, in configuration order.", MeasuredMapRow.RELATION),
                     reportedPart("sql", "SQL listener status; null if the node has no SQL listener.", SqlRow.RELATION),
                     reportedPart(

@@ -132,6 +132,28 @@ tests:
           - { labels: '{alertname="HeadgateManagedCertificateEnds",name="old"}', value: 1 }
           - { labels: '{alertname="HeadgateCertificateStorageDown"}', value: 1 }
 
+  - name: a signed zone pages when it is bogus or unavailable, and a rollover rings only after a day
+    interval: 1m
+    input_series:
+      - { series: 'headgate_dnssec_bogus{job="headgate",zone="lost"}', values: 1x20 0x1480 }
+      - { series: 'headgate_dnssec_state{job="headgate",zone="sealed",state="unavailable"}', values: 1x20 }
+      - { series: 'headgate_dnssec_warnings{job="headgate",zone="rolling"}', values: 0x1500 }
+      - { series: 'headgate_dnssec_action_needed{job="headgate",zone="rolling"}', values: 1x1500 }
+      - { series: 'headgate_dnssec_checked_timestamp_seconds{job="headgate",zone="rolling"}', values: 0+60x1000 60000x500 }
+    promql_expr_test:
+      - expr: count by (alertname, zone) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="HeadgateZoneBogus",zone="lost"}', value: 1 }
+          - { labels: '{alertname="HeadgateZoneKeysUnavailable",zone="sealed"}', value: 1 }
+      - expr: count by (alertname, zone) (ALERTS{alertstate="firing"})
+        eval_time: 1000m
+      - expr: count by (alertname, zone) (ALERTS{alertstate="firing"})
+        eval_time: 1490m
+        exp_samples:
+          - { labels: '{alertname="HeadgateZoneKeysNeedAttention",zone="rolling"}', value: 1 }
+          - { labels: '{alertname="HeadgateZoneKeysNotManaged",zone="rolling"}', value: 1 }
+
   - name: a refused file rings until it is mended, long after it was refused
     interval: 1m
     input_series:

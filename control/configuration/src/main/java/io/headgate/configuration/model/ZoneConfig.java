@@ -1,5 +1,6 @@
 package io.headgate.configuration.model;
 
+import io.headgate.configuration.dnssec.DnssecConfig;
 import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.dns.transfer.TransferPolicy;
 import io.headgate.dns.wire.RecordData;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param zone the zone, compiled: every record, and the hosts that are served in it
  * @param file that has its records, but for some perhaps; null: they stand in the configuration
  * @param transfers null if no secondary may transfer it
+ * @param dnssec null unless the configuration enables signing
  */
 public record ZoneConfig(
         SourcePosition source,
@@ -22,7 +24,8 @@ public record ZoneConfig(
         int ttlSeconds,
         Zone zone,
         @Nullable Path file,
-        @Nullable TransferPolicy transfers) {
+        @Nullable TransferPolicy transfers,
+        @Nullable DnssecConfig dnssec) {
     /** Returns whether only the nodes have its file. The zone then lacks those records, and has a placeholder SOA. */
     public boolean isFileElsewhere() {
         return file != null && soa.primary().isRoot();

@@ -37,6 +37,8 @@ public final class AddressReader {
     /** {@code unix:9000} is the port of a host named unix. */
     private static final Pattern HOST_NAMED_UNIX = Pattern.compile("unix:[0-9]{1,5}");
 
+    private static final int DNS_PORT = 53;
+
     private AddressReader() {}
 
     /** Returns whether a value is written as a Unix socket: {@code unix:PATH}. */
@@ -103,6 +105,25 @@ public final class AddressReader {
             return value.wrong(expected);
         }
         return new InetSocketAddress(address, port);
+    }
+
+    /** Reads an IP address with an optional port, which is 53 by default. */
+    static @Nullable InetSocketAddress nameServer(YamlValue value) {
+        String expected = "an IP address with an optional port, such as 192.0.2.1 or [2001:db8::1]:5353";
+        String text = value.text(new TextRule(TextRule.ANY.pattern(), 64, expected));
+        if (text == null) {
+            return null;
+        }
+        InetAddress address = unbracketed(text);
+        int port = DNS_PORT;
+        int colon = text.lastIndexOf(':');
+        if (address == null && colon > 0) {
+            address = literal(text.substring(0, colon));
+            port = port(text.substring(colon + 1));
+        }
+        return address == null || address.isAnyLocalAddress() || port == 0
+                ? value.wrong(expected)
+                : new InetSocketAddress(address, port);
     }
 
     /** Reads an endpoint's address. The path of a Unix socket is resolved, and must be allowed on this node. */

@@ -110,6 +110,9 @@ final class DnsConfigReader {
         if (!value.problems().refused()) {
             // What a record leads to may be what was refused.
             warnings.tell();
+            if (zones.stream().anyMatch(zone -> zone.dnssec() != null)) {
+                DnssecReader.warnOfMissingDelegations(zones, apexes);
+            }
         }
         return zones;
     }

@@ -1,5 +1,6 @@
 package io.headgate.configuration.read;
 
+import io.headgate.configuration.dnssec.DnssecConfig;
 import io.headgate.configuration.file.StableFiles;
 import io.headgate.configuration.model.SoaConfig;
 import io.headgate.configuration.model.ZoneConfig;
@@ -90,6 +91,7 @@ final class ZoneConfigReader {
                 ? section.require(NAME_SERVERS, this::servers)
                 : isElsewhere ? List.of(DnsName.ROOT) : List.of();
         SoaConfig soa = section.object("soa", this::soa);
+        DnssecConfig dnssec = section.read(DnssecConfig.KEY, value -> DnssecReader.read(value));
         var reader = new DnsRecordsReader(names, ttlSeconds);
         List<ResourceRecord> records = section.read("records", List.of(), reader::read);
         YamlValue secondaries = section.find("transfers");
@@ -127,7 +129,7 @@ final class ZoneConfigReader {
             var written = new RecordWarningLocator(names, place, reader::places);
             warnings.add(zone, file == null ? written::warn : written::warnOfFile);
         }
-        return new ZoneConfig(entry.keyAt(), compiled.soa(), ttlSeconds, zone, path, transfers);
+        return new ZoneConfig(entry.keyAt(), compiled.soa(), ttlSeconds, zone, path, transfers, dnssec);
     }
 
     private @Nullable TransferPolicy transfers(YamlValue value, YamlSection zone) {

@@ -579,6 +579,15 @@ public final class ConfigEditor {
                 repository, id -> member(next, id), difference.written().keySet());
         EditChecks.checkHttp3(
                 repository, id -> member(next, id), difference.written().keySet());
+        EditChecks.checkDnssec(
+                repository,
+                id -> member(before, id),
+                id -> member(next, id),
+                difference.written().keySet());
+        warnings.addAll(EditChecks.dnssecWarnings(
+                id -> member(before, id),
+                valid.configuration(),
+                difference.written().keySet()));
         warnings.addAll(EditChecks.drainWarnings(
                 valid.configuration(), difference.written().keySet()));
         List<String> objections = force ? List.of() : guard.objections(changed(difference), valid.configuration());

@@ -2,6 +2,7 @@ package io.headgate.fleet.config;
 
 import io.headgate.configuration.cache.CacheConfig;
 import io.headgate.configuration.datastore.DataStoreConfig;
+import io.headgate.configuration.dnssec.DnssecConfig;
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.DnsConfig;
@@ -12,10 +13,14 @@ import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.YamlNode;
 import io.headgate.configuration.yaml.YamlNode.Member;
+import io.headgate.dns.wire.DnsName;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * drain of a site. Forcing an edit therefore does not skip the checks for such nodes.
  */
 final class EditChecks {
+    private static final ConfigObjectId DNS = new ConfigObjectId("dns", "");
+
     private EditChecks() {}
 
     /** @throws ConfigRejectedException if a node cannot apply the drain, or the pool would have no endpoint left */
@@ -166,6 +173,76 @@ final class EditChecks {
         if (isWritten) {
             requireOfAllNodes(repository, NodeCapabilities::readsHttp3, "http3 cannot be set");
         }
+    }
+
+    /**
+     * Checks the zones as they are written, because earlier releases also reject {@code dnssec: false}.
+     *
+     * @throws ConfigRejectedException if a written zone has the key {@code dnssec} and a node cannot read it, or if
+     *     a zone is to be signed and a node has no sealing keys
+     */
+    static void checkDnssec(
+            ConfigRepository repository,
+            Function<ConfigObjectId, @Nullable Member> before,
+            Function<ConfigObjectId, @Nullable Member> next,
+            Set<ConfigObjectId> written) {
+        List<YamlNode> settings = written.contains(DNS) ? dnssecSettings(next.apply(DNS)) : List.of();
+        if (!settings.isEmpty()) {
+            requireOfAllNodes(repository, NodeCapabilities::readsDnssec, "dnssec cannot be set");
+        }
+        if (settings.stream().anyMatch(EditChecks::isOn)
+                && dnssecSettings(before.apply(DNS)).stream().noneMatch(EditChecks::isOn)) {
+            List<String> without =
+                    repository.nodesWithout(node -> !node.recipients().isEmpty());
+            if (!without.isEmpty()) {
+                throw new ConfigRejectedException(List.of("dnssec cannot be set while nodes have no sealing keys: "
+                        + ProblemCollector.listed(without) + ". Run headgate certs sealing-key FILE, copy the file to"
+                        + " every node, and set node.sealing-keys: FILE."));
+            }
+        }
+    }
+
+    /** Returns a warning for each zone whose {@code dnssec} an edit removes. */
+    static List<ConfigProblem> dnssecWarnings(
+            Function<ConfigObjectId, @Nullable Member> before, Configuration next, Set<ConfigObjectId> written) {
+        DnsConfig dns = next.dns();
+        if (dns == null || !written.contains(DNS)) {
+            return List.of();
+        }
+        Set<DnsName> signed = new HashSet<>();
+        members(members(before.apply(DNS)).get("zones")).forEach((name, zone) -> {
+            Member setting = members(zone).get(DnssecConfig.KEY);
+            if (setting != null && isOn(setting.value())) {
+                signed.add(DnsName.parse(name));
+            }
+        });
+        return dns.zones().stream()
+                .filter(zone ->
+                        zone.dnssec() == null && signed.contains(zone.zone().apex()))
+                .map(zone -> new ConfigProblem(
+                        ConfigProblem.Severity.WARNING,
+                        ConfigProblem.Kind.VALUE,
+                        zone.source(),
+                        "dns.zones." + zone.zone().apex().withoutDot(),
+                        "the zone stays signed without dnssec. To unsign it, run headgate dnssec unsign afterwards.",
+                        List.of()))
+                .toList();
+    }
+
+    private static List<YamlNode> dnssecSettings(@Nullable Member dns) {
+        Member zones = members(dns).get("zones");
+        return members(zones).values().stream()
+                .flatMap(zone -> Stream.ofNullable(members(zone).get(DnssecConfig.KEY)))
+                .map(Member::value)
+                .toList();
+    }
+
+    private static Map<String, Member> members(@Nullable Member member) {
+        return member != null && member.value() instanceof YamlNode.Mapping(var _, var members) ? members : Map.of();
+    }
+
+    private static boolean isOn(YamlNode setting) {
+        return !(setting instanceof YamlNode.Scalar scalar && scalar.text().equalsIgnoreCase("false"));
     }
 
     /** @throws ConfigRejectedException if a node cannot read carried files */

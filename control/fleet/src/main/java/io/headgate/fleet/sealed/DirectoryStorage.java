@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * changed something, and reads the directory again when it finds that file with a size that it does not expect. The
  * file {@code writing} exists while the writer has changes that it has not counted yet.
  */
-public final class DirectoryStorage implements EntryStorage {
+public final class DirectoryStorage implements UpdatableStorage {
     /** Longer than a handover takes, so the other process is a second node with the same data directory. */
     private static final long LOCKED_OUT_NANOS = TimeUnit.MINUTES.toNanos(2);
 
@@ -160,7 +161,7 @@ public final class DirectoryStorage implements EntryStorage {
         deleted.removeIf(key -> found.containsKey(key) || files.isUnusable(key));
         found.entrySet().removeIf(each -> each.getValue().equals(entries.get(each.getKey())));
         deliver(found, deleted);
-        requireOpen().readabilityChanged();
+        requireOpen().stateChanged();
         expectedChanges = count;
     }
 
@@ -217,9 +218,30 @@ public final class DirectoryStorage implements EntryStorage {
     }
 
     @Override
-    public synchronized void submit(String key, Entry entry) throws IOException {
+    public synchronized void submit(String key, String json) throws IOException {
         requireOpen();
+        change(Map.of(key, new Entry(json, null)), Set.of());
+    }
+
+    @Override
+    public synchronized boolean replace(String key, @Nullable String expectedJson, Entry entry) throws IOException {
+        requireOpen();
+        if (writer == null) {
+            throw new IOException(problem().orElse("another process writes to " + directory + ". Try again shortly."));
+        }
+        writer.check();
+        reloadIfChanged();
+        Entry stored = entries.get(key);
+        if (files.isUnreadable(key) || !Objects.equals(expectedJson, stored == null ? null : stored.json())) {
+            return false;
+        }
         change(Map.of(key, entry), Set.of());
+        return true;
+    }
+
+    @Override
+    public boolean hasSynchronized() {
+        return true;
     }
 
     @Override

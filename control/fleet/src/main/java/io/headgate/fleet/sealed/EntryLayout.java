@@ -1,6 +1,6 @@
 package io.headgate.fleet.sealed;
 
-import io.headgate.fleet.config.ConfigRepository;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.headgate.store.Bytes;
 import io.headgate.store.KeyRange;
 import io.headgate.store.KeyValue;
@@ -45,8 +45,15 @@ final class EntryLayout {
      *
      * @param commit the newest one from which its listener has returned
      * @param keyIds its sealing keys
+     * @param report see {@link FleetStorage#report}
      */
-    record Acknowledgement(String node, long commit, List<String> keyIds) {
+    record Acknowledgement(
+            String node,
+            long commit,
+            List<String> keyIds,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String report) {
         Acknowledgement {
             Objects.requireNonNull(node, "node");
             keyIds = List.copyOf(keyIds);
@@ -97,9 +104,7 @@ final class EntryLayout {
 
     /** Returns the key that announces new and deleted entries; empty if the namespace has none. */
     Optional<Bytes> notice() {
-        return namespace.isAnnounced()
-                ? Optional.of(Bytes.of(ConfigRepository.NOTICE_ROOT + namespace.id()))
-                : Optional.empty();
+        return namespace.isAnnounced() ? Optional.of(namespace.notice()) : Optional.empty();
     }
 
     /** Returns null for a damaged value. */

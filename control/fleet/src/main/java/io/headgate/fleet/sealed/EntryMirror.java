@@ -157,7 +157,7 @@ final class EntryMirror {
             listener.changed(written, deleted);
         }
         if (hasReadabilityChanged) {
-            listener.readabilityChanged();
+            listener.stateChanged();
         }
         highestCommit = Math.max(highestCommit, commit);
         summary = new Summary(

@@ -1,6 +1,10 @@
 package io.headgate.fleet.sealed;
 
+import io.headgate.fleet.config.ConfigRepository;
+import io.headgate.store.Bytes;
+import io.headgate.store.Store;
 import io.headgate.telemetry.NodeEvent;
+import java.util.List;
 
 /** The features that store entries. Each has its own keys in the store, writer, directories, tasks and messages. */
 public enum EntryNamespace {
@@ -64,6 +68,17 @@ public enum EntryNamespace {
     /** Returns the name of the directory with a fleet node's copy, within its data directory. */
     public String copyDirectory() {
         return id + "-copy";
+    }
+
+    /** Returns the key in the configuration's watch that is written when an announced entry is added or deleted. */
+    public Bytes notice() {
+        return Bytes.of(ConfigRepository.NOTICE_ROOT + id);
+    }
+
+    /** Returns the keys of the entries in a store. Blocks. */
+    public List<String> readKeys(Store store) {
+        var layout = new EntryLayout(this);
+        return store.range(layout.entries(), 0).stream().map(layout::entryKey).toList();
     }
 
     /** Returns the name of the leader lease, and of the prefix in the store. */

@@ -27,8 +27,8 @@ public interface EntryStorage extends AutoCloseable {
         /** Reports new, changed and deleted entries. An entry that cannot be unsealed is left out. */
         void changed(Map<String, Entry> written, Set<String> deleted);
 
-        /** Signals that {@link #isUnreadable} or {@link FleetStorage#hasSynchronized} may have changed. */
-        default void readabilityChanged() {}
+        /** Signals a change in what {@link UpdatableStorage} or {@link FleetStorage#reports} returns. */
+        default void stateChanged() {}
     }
 
     /** The right to write, which at most one process has at a time. */
@@ -71,13 +71,8 @@ public interface EntryStorage extends AutoCloseable {
     /** Stops being the writer, so that another process can take over at once. */
     void resign();
 
-    /** Stores an entry from any node, as a request to the writer, which deletes it. */
-    void submit(String key, Entry entry) throws IOException;
-
-    /** Returns whether a value is stored that this node cannot read, so that the listener lacks it. Never blocks. */
-    default boolean isUnreadable(String key) {
-        return false;
-    }
+    /** Stores an entry without a secret from any node, as a request to the writer, which deletes it. */
+    void submit(String key, String json) throws IOException;
 
     /** Returns what is wrong with the storage and what to do about it; empty if nothing is. */
     Optional<String> problem();

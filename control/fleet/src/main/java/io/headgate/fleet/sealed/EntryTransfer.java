@@ -64,6 +64,18 @@ public final class EntryTransfer {
         return entries.size();
     }
 
+    /**
+     * Returns the entries of a standalone node's directory without changing it; none if it does not exist.
+     *
+     * @throws IOException if a file cannot be used
+     */
+    public static Map<String, EntryStorage.Entry> read(EntryNamespace namespace, Path directory) throws IOException {
+        return Files.isDirectory(directory)
+                ? new EntryFiles(directory, new EventLog(InstantSource.system()))
+                        .readStrictly(namespace.wording().damagedFileAdvice())
+                : Map.of();
+    }
+
     /** Returns the ids of the sealing keys of those entries that {@code keys} cannot open. */
     public static Set<String> missingKeys(EntryNamespace namespace, Store store, SealingKeys keys) {
         Set<String> missing = new TreeSet<>();

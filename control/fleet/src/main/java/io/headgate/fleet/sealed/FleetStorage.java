@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * The storage of a node in a fleet: entries in the store, with their secrets sealed, and a copy on the node's disk.
  * While nothing changes, its follower only reads and renews its lease. Thread-safe.
  */
-public final class FleetStorage implements EntryStorage {
+public final class FleetStorage implements UpdatableStorage {
     /** The time between checks of the store, the keys and the other nodes. */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
@@ -55,7 +56,7 @@ public final class FleetStorage implements EntryStorage {
     private final StoreFollower follower;
     private final AtomicReference<@Nullable LeaseHolder> writer = new AtomicReference<>();
 
-    /** Null while the node is not connected. Written by the thread, as are the next four, and read by any. */
+    /** Null while the node is not connected. Written by the thread, as are the next five, and read by any. */
     private volatile @Nullable StorageSession session;
 
     /** Null while the last attempt to connect has succeeded. */
@@ -64,6 +65,13 @@ public final class FleetStorage implements EntryStorage {
     private volatile Map<String, Set<String>> keysByNode = Map.of();
     private volatile boolean needsResealing;
     private volatile boolean hasSynchronized;
+    private volatile Map<String, List<String>> reports = Map.of();
+
+    /** Written by the owner, read by the thread. Null if the owner makes no reports. */
+    private volatile @Nullable String nextReport;
+
+    /** The last report whose entries were on the disk. Confined to the thread. */
+    private @Nullable String durableReport;
 
     /** Set once, before the thread starts. */
     private volatile Listener listener = (_, _) -> {};
@@ -123,15 +131,9 @@ public final class FleetStorage implements EntryStorage {
         }
 
         @Override
-        public void readabilityChanged() {
-            listener.readabilityChanged();
+        public void stateChanged() {
+            listener.stateChanged();
         }
-    }
-
-    /** Returns the keys of the entries in the store. Blocks. */
-    public static List<String> readKeys(EntryNamespace namespace, Store store) {
-        var layout = new EntryLayout(namespace);
-        return store.range(layout.entries(), 0).stream().map(layout::entryKey).toList();
     }
 
     /**
@@ -170,7 +172,7 @@ public final class FleetStorage implements EntryStorage {
             int restored = opened.open(watches);
             if (!hasSynchronized) {
                 hasSynchronized = true;
-                listener.readabilityChanged();
+                listener.stateChanged();
             }
             if (restored > 0) {
                 events.publish(
@@ -178,7 +180,7 @@ public final class FleetStorage implements EntryStorage {
                         "the store had lost " + restored + " " + namespace.singular()
                                 + " entries, which this node has written back");
             }
-            opened.acknowledge();
+            opened.acknowledge(durableReport());
             return new Following(opened);
         }
 
@@ -204,7 +206,10 @@ public final class FleetStorage implements EntryStorage {
                 connectionProblem = null;
                 session = current;
             }
-            current.acknowledge();
+            current.acknowledge(durableReport());
+            if (isPoll && nextReport != null) {
+                pollReports(current);
+            }
             resealBatch();
         }
 
@@ -252,6 +257,22 @@ public final class FleetStorage implements EntryStorage {
         current.pollLiveNodes().forEach((name, its) -> found.put(name, Set.copyOf(its.keyIds())));
         keysByNode = Map.copyOf(found);
         logProblem();
+    }
+
+    private @Nullable String durableReport() {
+        String next = nextReport;
+        if (copy.isComplete()) {
+            durableReport = next;
+        }
+        return durableReport;
+    }
+
+    private void pollReports(StorageSession current) {
+        Map<String, List<String>> found = current.pollReports();
+        if (!found.equals(reports)) {
+            reports = found;
+            listener.stateChanged();
+        }
     }
 
     private void logProblem() {
@@ -359,14 +380,38 @@ public final class FleetStorage implements EntryStorage {
     }
 
     @Override
-    public void submit(String key, Entry entry) throws IOException {
+    public void submit(String key, String json) throws IOException {
         EntryKeys.check(key);
         long _ = call(() -> {
             StorageSession current = requireSession();
-            SealedEntry sealed = entry.secret() == null ? SealedEntry.of(entry.json()) : seal(key, entry);
-            long commit = current.commit(_ -> new Batch(Map.of(key, sealed), Set.of()));
+            long commit = current.commit(_ -> new Batch(Map.of(key, SealedEntry.of(json)), Set.of()));
             current.await(commit);
             return commit;
+        });
+    }
+
+    @Override
+    public boolean replace(String key, @Nullable String expectedJson, Entry entry) throws IOException {
+        EntryKeys.check(key);
+        return call(() -> {
+            StorageSession current = requireSession();
+            SealedEntry sealed = seal(key, entry);
+            var isExpected = new AtomicBoolean();
+            long commit = current.commit(transaction -> {
+                isExpected.set(
+                        expectedJson == null
+                                ? transaction.get(layout.entry(key)).isEmpty()
+                                : current.entry(transaction, key)
+                                        .filter(stored -> stored.json().equals(expectedJson))
+                                        .isPresent());
+                return new Batch(isExpected.get() ? Map.of(key, sealed) : Map.of(), Set.of());
+            });
+            if (isExpected.get()) {
+                current.await(commit);
+            } else {
+                current.catchUp();
+            }
+            return isExpected.get();
         });
     }
 
@@ -384,7 +429,31 @@ public final class FleetStorage implements EntryStorage {
         return mirror.isUnreadable(key);
     }
 
-    /** Returns whether the listener has seen the store's content since this was started. Never blocks. */
+    /**
+     * Publishes a text for {@link #reports}, as soon as the local copy has all entries that the listener has seen.
+     * Never blocks.
+     */
+    public void report(String text) {
+        if (!text.equals(nextReport)) {
+            nextReport = text;
+            follower.pollNow();
+        }
+    }
+
+    /**
+     * Returns the reports of each live node's processes, as of the last poll. The report of a process that has made
+     * none is empty. Never blocks.
+     */
+    public Map<String, List<String>> reports() {
+        return reports;
+    }
+
+    /** Returns the registered nodes that have died or cannot reach the store. Blocks. */
+    public List<String> lostNodes() throws IOException {
+        return call(() -> requireSession().lostNodes());
+    }
+
+    @Override
     public boolean hasSynchronized() {
         return hasSynchronized;
     }

@@ -78,6 +78,11 @@ final class LocalEntryCopy implements AutoCloseable {
         task.wake();
     }
 
+    /** Returns whether all changes so far are on the disk. */
+    boolean isComplete() {
+        return pending.isEmpty();
+    }
+
     Optional<String> problem() {
         return Optional.ofNullable(problem);
     }

@@ -4,6 +4,7 @@ import static io.headgate.fleet.sealed.EntryLayout.parse;
 
 import io.headgate.base.Json;
 import io.headgate.fleet.leader.LeaderLease;
+import io.headgate.fleet.membership.NodeRegistry;
 import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.sealed.EntryLayout.Acknowledgement;
 import io.headgate.fleet.sealed.EntryLayout.Head;
@@ -84,6 +85,7 @@ final class StorageSession implements AutoCloseable {
     private volatile boolean hasEnded;
 
     private @Nullable Acknowledgement acknowledged;
+    private volatile @Nullable String ownReport;
 
     /** The entries at one revision. */
     private record Snapshot(long revision, long commit, Changes content, List<KeyValue> sessions) {}
@@ -304,8 +306,9 @@ final class StorageSession implements AutoCloseable {
         return Bytes.of(Json.line(value));
     }
 
-    /** Publishes the mirror's commit and keys, if they have changed. */
-    void acknowledge() {
+    /** Publishes the mirror's commit and keys and the owner's report, if they have changed. */
+    void acknowledge(@Nullable String report) {
+        ownReport = report;
         Acknowledgement now = ownAcknowledgement();
         if (!now.equals(acknowledged)) {
             store.put(layout.acknowledgement(process), json(now), lease.id());
@@ -315,7 +318,7 @@ final class StorageSession implements AutoCloseable {
 
     private Acknowledgement ownAcknowledgement() {
         EntryMirror.Summary summary = mirror.summary();
-        return new Acknowledgement(node, summary.commit(), summary.keyIds());
+        return new Acknowledgement(node, summary.commit(), summary.keyIds(), ownReport);
     }
 
     /**
@@ -332,6 +335,25 @@ final class StorageSession implements AutoCloseable {
     /** Like {@link #liveNodes}, but may lag by the latency of a watch, and does not read every node's keys. */
     SortedMap<String, Acknowledgement> pollLiveNodes() {
         return byNode(acknowledgements.poll().stream(), reports.poll().stream());
+    }
+
+    /** Returns the reports of each live node's processes, with the same lag as {@link #pollLiveNodes}. */
+    Map<String, List<String>> pollReports() {
+        Map<String, List<String>> byNode = new TreeMap<>();
+        Stream.concat(
+                        Stream.of(ownAcknowledgement()),
+                        acknowledgements.poll().stream().flatMap(Optional::stream))
+                .forEach(each -> byNode.computeIfAbsent(each.node(), _ -> new ArrayList<>())
+                        .add(Objects.requireNonNullElse(each.report(), "")));
+        reports.poll().stream().flatMap(Optional::stream).forEach(each -> byNode.putIfAbsent(each.node(), List.of("")));
+        return byNode;
+    }
+
+    List<String> lostNodes() {
+        return NodeRegistry.absent(store).stream()
+                .filter(entry -> entry.state() == NodeRegistry.State.LOST)
+                .map(NodeRegistry.Entry::node)
+                .toList();
     }
 
     private SortedMap<String, Acknowledgement> byNode(
@@ -353,13 +375,13 @@ final class StorageSession implements AutoCloseable {
     private static Optional<Acknowledgement> ofReport(KeyValue found) {
         return NodeReport.read(found)
                 .filter(report -> report.revision() != 0 || report.refused() == 0)
-                .map(report -> new Acknowledgement(report.node(), 0, List.of()));
+                .map(report -> new Acknowledgement(report.node(), 0, List.of(), /* report= */ null));
     }
 
     private static Acknowledgement common(Acknowledgement one, Acknowledgement other) {
         List<String> keyIds =
                 one.keyIds().stream().filter(other.keyIds()::contains).toList();
-        return new Acknowledgement(one.node(), Math.min(one.commit(), other.commit()), keyIds);
+        return new Acknowledgement(one.node(), Math.min(one.commit(), other.commit()), keyIds, /* report= */ null);
     }
 
     /** Takes or confirms the leadership; null if another process has it. */

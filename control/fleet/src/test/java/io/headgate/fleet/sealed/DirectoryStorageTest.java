@@ -171,7 +171,7 @@ class DirectoryStorageTest {
         var seen = new RecordedEntries();
         start(seen);
 
-        start(new RecordedEntries()).submit("requests/one", new Entry(TWO.json(), null));
+        start(new RecordedEntries()).submit("requests/one", TWO.json());
 
         Await.until("the request arrives", () -> seen.entries.equals(Map.of("requests/one", TWO)));
     }

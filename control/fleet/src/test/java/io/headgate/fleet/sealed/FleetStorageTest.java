@@ -151,7 +151,7 @@ class FleetStorageTest {
         writer.write(Map.of(), Set.of("two"));
         assertThat(a.seen.entries).isEqualTo(Map.of("one", ONE));
 
-        b.storage.submit("request", new Entry("3", null));
+        b.storage.submit("request", "3");
         assertThat(b.seen.entries).isEqualTo(Map.of("one", ONE, "request", new Entry("3", null)));
         a.await(b.seen.entries);
         writer.check();

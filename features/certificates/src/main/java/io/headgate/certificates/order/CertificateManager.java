@@ -299,7 +299,7 @@ public final class CertificateManager implements AutoCloseable {
             value = request.apply(machine.inventory());
         }
         if (value != null) {
-            storage.submit(kind.key(name), new EntryStorage.Entry(EntryCodec.encode(value), /* secret= */ null));
+            storage.submit(kind.key(name), EntryCodec.encode(value));
         }
     }
 

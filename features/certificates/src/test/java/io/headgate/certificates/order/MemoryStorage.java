@@ -113,10 +113,10 @@ public final class MemoryStorage implements EntryStorage {
     }
 
     @Override
-    public void submit(String key, Entry entry) throws IOException {
+    public void submit(String key, String json) throws IOException {
         synchronized (shared) {
             requireReachable();
-            change(Map.of(key, entry), Set.of());
+            change(Map.of(key, new Entry(json, null)), Set.of());
         }
     }
 

@@ -351,8 +351,8 @@ final class OrderWorld {
         }
 
         @Override
-        public void submit(String key, Entry entry) throws IOException {
-            storage.submit(key, entry);
+        public void submit(String key, String json) throws IOException {
+            storage.submit(key, json);
         }
 
         @Override

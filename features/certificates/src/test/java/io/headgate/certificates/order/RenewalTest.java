@@ -238,7 +238,7 @@ class RenewalTest {
         world.run(Duration.ofMillis(1500));
         Entry order = requireNonNull(world.store.entries().get("orders/" + NAME));
         world.run(MINUTE);
-        world.store.submit("orders/" + NAME, new Entry(order.json(), null));
+        world.store.submit("orders/" + NAME, order.json());
         world.run(MINUTE);
 
         assertThat(world.store.entries()).doesNotContainKey("orders/" + NAME);
@@ -255,7 +255,7 @@ class RenewalTest {
             """)
     void anUnreadableEntryIsLeftAlone(String prefix, String json, String error) throws IOException {
         obtain(NAME);
-        world.store.submit(prefix + NAME, new Entry(json, null));
+        world.store.submit(prefix + NAME, json);
         world.run(Duration.ofDays(80));
 
         assertThat(world.store.entries()).containsEntry(prefix + NAME, new Entry(json, null));

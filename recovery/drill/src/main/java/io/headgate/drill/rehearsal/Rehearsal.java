@@ -4,6 +4,7 @@ import io.headgate.base.AddressText;
 import io.headgate.base.ErrorText;
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
+import io.headgate.configuration.model.DnsConfig;
 import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.drill.plan.DrillPlan;
@@ -138,6 +139,10 @@ public final class Rehearsal {
         if (doors.configuration().hasIssuers()) {
             notes.add("Hosts with an issuer got certificates from a temporary CA. Production's certificates were not"
                     + " tested, and no CA was contacted.");
+        }
+        DnsConfig dns = doors.configuration().dns();
+        if (dns != null && dns.zones().stream().anyMatch(zone -> zone.dnssec() != null)) {
+            notes.add("Zones with dnssec were signed with temporary keys. Production's keys were not tested.");
         }
         List<ReadinessFinding> missing = Sandbox.missing();
         if (!missing.isEmpty()) {

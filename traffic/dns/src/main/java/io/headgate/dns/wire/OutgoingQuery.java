@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param wantsRecursion the RD flag, for a resolver
  * @param wantsDnssec the DO flag, which needs EDNS
  * @param clientSubnet an address whose /24 is sent as EDNS Client Subnet (RFC 7871), or null
+ * @param skipsValidation the CD flag, for a resolver
  */
 public record OutgoingQuery(
         DnsName name,
@@ -16,40 +17,47 @@ public record OutgoingQuery(
         boolean wantsRecursion,
         boolean wantsDnssec,
         boolean hasEdns,
-        IpAddress.@Nullable V4 clientSubnet) {
+        IpAddress.@Nullable V4 clientSubnet,
+        boolean skipsValidation) {
     /** The size that avoids IP fragmentation on almost every path (RFC 9715). */
     private static final int UDP_OCTETS = 1_232;
 
     private static final int OPT = 41;
     private static final int CLIENT_SUBNET = 8;
     private static final int RECURSION_DESIRED = 0x0100;
+    private static final int CHECKING_DISABLED = 0x0010;
     private static final int DNSSEC_OK = 0x8000;
 
     /** Returns a query for an authoritative server: with EDNS, and without RD or DO. */
     public static OutgoingQuery of(DnsName name, int type) {
-        return new OutgoingQuery(name, type, false, false, true, null);
+        return new OutgoingQuery(name, type, false, false, true, null, false);
     }
 
     public OutgoingQuery withRecursion() {
-        return new OutgoingQuery(name, type, true, wantsDnssec, hasEdns, clientSubnet);
+        return new OutgoingQuery(name, type, true, wantsDnssec, hasEdns, clientSubnet, skipsValidation);
     }
 
     public OutgoingQuery withDnssec() {
-        return new OutgoingQuery(name, type, wantsRecursion, true, true, clientSubnet);
+        return new OutgoingQuery(name, type, wantsRecursion, true, true, clientSubnet, skipsValidation);
+    }
+
+    public OutgoingQuery withoutValidation() {
+        return new OutgoingQuery(name, type, wantsRecursion, wantsDnssec, hasEdns, clientSubnet, true);
     }
 
     public OutgoingQuery withoutEdns() {
-        return new OutgoingQuery(name, type, wantsRecursion, false, false, null);
+        return new OutgoingQuery(name, type, wantsRecursion, false, false, null, skipsValidation);
     }
 
     public OutgoingQuery withClientSubnet(IpAddress.@Nullable V4 address) {
-        return new OutgoingQuery(name, type, wantsRecursion, wantsDnssec, hasEdns || address != null, address);
+        return new OutgoingQuery(
+                name, type, wantsRecursion, wantsDnssec, hasEdns || address != null, address, skipsValidation);
     }
 
     public byte[] toWire(int id) {
         var out = new WireBuffer(64);
         out.u16(id);
-        out.u16(wantsRecursion ? RECURSION_DESIRED : 0);
+        out.u16((wantsRecursion ? RECURSION_DESIRED : 0) | (skipsValidation ? CHECKING_DISABLED : 0));
         out.u16(1); // questions
         out.u32(0); // answer and authority records
         out.u16(hasEdns ? 1 : 0);

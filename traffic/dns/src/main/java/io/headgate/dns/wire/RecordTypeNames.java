@@ -60,7 +60,7 @@ public final class RecordTypeNames {
         UncommonRecordType uncommon = UncommonRecordType.of(word);
         int code = uncommon == null ? numbered(word) : uncommon.code();
         if (signs(word)) {
-            throw wrong(word, "a non-DNSSEC type; signed zones are not supported");
+            throw wrong(word, "a non-DNSSEC type; set dnssec on the zone to have these records generated");
         } else if (PROVIDER_ALIASES.contains(word.toUpperCase(Locale.ROOT))) {
             throw wrong(word, "A, AAAA or CNAME; provider-specific aliases are not supported");
         } else if (!isServable(code)) {

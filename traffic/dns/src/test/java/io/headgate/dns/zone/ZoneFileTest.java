@@ -295,8 +295,8 @@ public class ZoneFileTest {
                 .containsExactly(
                         "zone:5:1 www.other.net.: outside the zone, ignored"
                                 + " (expected: a name at or below example.test.)",
-                        "zone:1:1 DNSSEC records ignored: {DNSKEY=1, RRSIG=1}. Headgate does not sign zones, so remove"
-                                + " this zone's DS record from its parent.",
+                        "zone:1:1 DNSSEC records ignored: {DNSKEY=1, RRSIG=1}. If the parent has a DS record for this"
+                                + " zone, run headgate dnssec import and set dnssec.",
                         "zone:6:1 www.example.test. A ttl: 60 (expected: 3600, like the other records of this name"
                                 + " and type; RFC 2181, section 5.2)",
                         "zone:10:1 ns.sub.example.test. TXT: hidden by a delegation (expected: only A and AAAA"

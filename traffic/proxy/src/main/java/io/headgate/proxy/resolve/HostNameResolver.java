@@ -93,6 +93,13 @@ public final class HostNameResolver {
         return OF_MACHINE;
     }
 
+    /** Returns the name servers that it queries. May block on the file. */
+    public List<InetSocketAddress> servers() {
+        return resolver.current().servers().stream()
+                .map(address -> new InetSocketAddress(address, port))
+                .toList();
+    }
+
     /**
      * Returns the shared instance for a name, and starts its first lookup if it is new. Does not block.
      *

@@ -18,6 +18,8 @@ import io.headgate.fleet.config.ConfigRevision;
 import io.headgate.fleet.membership.NodeRegistry;
 import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.membership.RolloutStatus;
+import io.headgate.fleet.sealed.EntryNamespace;
+import io.headgate.fleet.sealed.UnsealedParts;
 import io.headgate.member.StoreConnectionSettings;
 import io.headgate.member.StoreEndpoint;
 import io.headgate.member.StoreText;
@@ -31,10 +33,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -81,7 +85,7 @@ final class ClusterSurvey implements AutoCloseable {
                         .call(List.of(AddressText.of(responding.address())), new EnrolmentCall.Inspect()));
         Pending<Nodes> nodes = fromStore(ClusterSurvey::nodes);
         Pending<Served> served = fromStore(ClusterSurvey::served);
-        Pending<StoredCertificates> certificates = fromStore(StoredCertificates::read);
+        Pending<StoredCertificates> certificates = fromStore(ClusterSurvey::sealedEntries);
         Pending<List<BackupRecord>> backups = fromStore(BackupRecord::readAll);
 
         Map<StoreEndpoint, Gathered<MemberProbe.Response>> responses = new LinkedHashMap<>();
@@ -164,6 +168,14 @@ final class ClusterSurvey implements AutoCloseable {
         List<NodeReport> reports =
                 running.stream().map(RolloutStatus.NodeAnswer::node).toList();
         return new Nodes(newest, running, NodeRegistry.absentBeside(reports, store, _ -> {}));
+    }
+
+    /** Returns the certificates, with the sealing keys that either they or the DNSSEC keys need. */
+    private static StoredCertificates sealedEntries(Store store) {
+        StoredCertificates certificates = StoredCertificates.read(store);
+        Set<String> needed = new HashSet<>(certificates.sealingKeys());
+        needed.addAll(UnsealedParts.read(EntryNamespace.DNSSEC, store).sealingKeys());
+        return new StoredCertificates(certificates.byName(), needed);
     }
 
     private static Served served(Store store) {
