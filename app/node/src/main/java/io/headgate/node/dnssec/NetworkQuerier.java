@@ -1,5 +1,6 @@
 package io.headgate.node.dnssec;
 
+import io.headgate.base.ErrorText;
 import io.headgate.dns.rollover.DnsQuerier;
 import io.headgate.dns.server.DnsClient;
 import io.headgate.dns.wire.DnsMessage;
@@ -8,6 +9,7 @@ import io.headgate.dns.wire.OutgoingQuery;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.PortUnreachableException;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.UnsupportedAddressTypeException;
 
@@ -17,13 +19,18 @@ final class NetworkQuerier implements DnsQuerier {
 
     @Override
     public DnsMessage query(InetSocketAddress server, DnsName name, int type, Mode mode) throws IOException {
-        OutgoingQuery query = OutgoingQuery.of(name, type);
-        return DnsClient.DEFAULT.query(
-                server,
-                switch (mode) {
-                    case RECURSIVE -> query.withRecursion().withoutValidation();
-                    case AUTHORITATIVE -> query.withDnssec();
-                });
+        OutgoingQuery plain = OutgoingQuery.of(name, type);
+        OutgoingQuery query = switch (mode) {
+            case RECURSIVE -> plain.withRecursion().withoutValidation();
+            case AUTHORITATIVE -> plain.withDnssec();
+        };
+        try {
+            return DnsClient.DEFAULT.query(server, query);
+        } catch (PortUnreachableException e) {
+            throw new IOException("no server listens there", e);
+        } catch (IOException e) {
+            throw new IOException(ErrorText.of(e), e);
+        }
     }
 
     @Override
