@@ -1,4 +1,5 @@
 package io.headgate.server.dnssec;
+import io.headgate.telemetry.RowCells;
 
 import static io.headgate.server.dnssec.DnssecNode.ZONE;
 import static io.headgate.server.dnssec.DnssecNode.isSigned;
@@ -161,9 +162,9 @@ class DnssecFleetTest {
 
         two.close();
         one.await("the request", () -> one.headgate("dnssec", "roll", ZONE).exitCode() == 0);
-        one.awaitZone(
-                "the missing node", row -> row.texts("blockers").toString().contains("edge-2"));
-        assertThat(one.awaitState("publishing").texts("ds")).isEmpty();
+        String blocker = AddressText.of(two.dns) + ": no server listens there";
+        RowCells waiting = one.awaitZone("the missing server", row -> row.texts("blockers").contains(blocker));
+        assertThat(waiting.texts("ds")).containsExactly(first);
         try (var client = new ValidatingClient(directory, parent, one.dns, two.dns)) {
             two.start();
             String second = two.awaitDs(first);
