@@ -40,6 +40,7 @@ public final class DnsBenchmark {
         this.rounds = RoundRunner.of(arguments);
         var all =
                 new ArrayList<>(DnsScenario.ALL.stream().map(DnsScenario::title).toList());
+        all.add(FloodScenario.TITLE);
         all.add(MillionNamesScenario.TITLE);
         this.titles = arguments.rows(all, title -> title);
         this.subjects = DnsSubject.select(arguments, BenchOutput.root());
@@ -56,18 +57,22 @@ public final class DnsBenchmark {
         ProxyTestbed.confineLoad();
         var measurements = new ArrayList<RoundMeasurement>();
         var starts = new MillionNamesScenario();
+        var floods = new FloodScenario();
         try (var folder = ScratchDirectory.in(Path.of(System.getProperty("java.io.tmpdir")))) {
             for (var row : DnsScenario.ALL) {
                 if (titles.contains(row.title())) {
                     measurements.addAll(measure(row, folder.path()));
                 }
             }
+            if (titles.contains(FloodScenario.TITLE)) {
+                floods.run(subjects, rounds, folder.path());
+            }
             if (titles.contains(MillionNamesScenario.TITLE)) {
                 starts.run(subjects, rounds.count(), folder.path());
             }
         }
         var rows = titles.stream()
-                .filter(title -> !title.equals(MillionNamesScenario.TITLE))
+                .filter(title -> !title.equals(MillionNamesScenario.TITLE) && !title.equals(FloodScenario.TITLE))
                 .toList();
         var report = new ComparisonReport("query", rows, subjects, measurements);
         var tables = new ArrayList<ResultTable>();
@@ -78,12 +83,17 @@ public final class DnsBenchmark {
             measurements.stream().map(RoundMeasurement::csv).forEach(csv::add);
             BenchOutput.writeCsv("dns", arguments, csv);
         }
+        if (titles.contains(FloodScenario.TITLE)) {
+            tables.add(floods.table());
+        }
         if (titles.contains(MillionNamesScenario.TITLE)) {
             tables.add(starts.table());
             starts.ratios().table(arguments).ifPresent(tables::add);
         }
-        BenchOutput.print("dns", arguments, versions, tables, report.problems());
-        return report.problems().isEmpty();
+        var problems = new ArrayList<>(report.problems());
+        problems.addAll(floods.problems());
+        BenchOutput.print("dns", arguments, versions, tables, problems);
+        return problems.isEmpty();
     }
 
     private List<RoundMeasurement> measure(DnsScenario row, Path folder) throws IOException, InterruptedException {

@@ -25,6 +25,13 @@ public sealed interface DnsDataset {
     /** So many names with an address each. */
     record Names(int count) implements DnsDataset {}
 
+    /**
+     * The same names in a zone that is signed with ECDSA P-256.
+     *
+     * @param existingPercent the share of the queries that ask for one of them; the others ask for random names
+     */
+    record Signed(int count, int existingPercent) implements DnsDataset {}
+
     /** One host that is served at two sites, three parts of the clients at one and one part at the other. */
     record Weighted() implements DnsDataset {
         static final int EAST_WEIGHT = 3;
@@ -71,6 +78,7 @@ public sealed interface DnsDataset {
     default int names() {
         return switch (this) {
             case Names names -> names.count();
+            case Signed signed -> signed.count();
             case Weighted _, Nearest _ -> 0;
         };
     }

@@ -41,6 +41,7 @@ public final class DnsQueryWorkload implements DatagramWorkload {
         this.subnet = subnet;
         count = switch (content) {
             case DnsDataset.Names names -> names.count();
+            case DnsDataset.Signed _ -> throw new IllegalArgumentException("a signed zone needs a SignedWorkload");
             case DnsDataset.Weighted _ -> 1;
             case DnsDataset.Nearest nearest -> nearest.networks();
         };
@@ -135,7 +136,7 @@ public final class DnsQueryWorkload implements DatagramWorkload {
 
     private boolean isRight(int number, int address) {
         return switch (content) {
-            case DnsDataset.Names _ -> address == DnsDataset.address(number);
+            case DnsDataset.Names _, DnsDataset.Signed _ -> address == DnsDataset.address(number);
             case DnsDataset.Weighted _ -> address == EAST || address == WEST;
             case DnsDataset.Nearest _ -> address == (DnsDataset.Nearest.isEast(number) ? EAST : WEST);
         };

@@ -4,6 +4,7 @@ import io.headgate.bench.harness.RoundMeasurement;
 import io.headgate.bench.harness.TimeSlices;
 import io.headgate.bench.harness.TimedLoad;
 import io.headgate.bench.load.DatagramLoad;
+import io.headgate.bench.load.DatagramWorkload;
 import io.headgate.bench.process.CpuClock;
 import java.io.IOException;
 
@@ -14,13 +15,13 @@ final class DnsRound implements TimeSlices.Taker {
 
     private final DnsServerProcess server;
     private final int round;
-    private final DnsQueryWorkload questions;
+    private final DatagramWorkload questions;
     private final TimedLoad load;
 
     DnsRound(DnsServerProcess server, CpuClock clock, int round) throws IOException {
         this.server = server;
         this.round = round;
-        questions = new DnsQueryWorkload(server.row().content(), server.row().subnet());
+        questions = server.row().workload();
         var clients = DatagramLoad.open(
                 server.port(), questions, server.row().pace(), /* clients= */ 1, WINDOW, /* seed= */ round);
         load = new TimedLoad(clients, server.server().pids(), clock);
@@ -34,7 +35,10 @@ final class DnsRound implements TimeSlices.Taker {
     @Override
     public RoundMeasurement measurement() throws IOException {
         return load.measurement(server.row().title(), server.subject().name(), round)
-                .with(questions.problems());
+                .with(
+                        questions instanceof SignedWorkload signed
+                                ? signed.problems(SignatureVerifier.of(server.port()))
+                                : ((DnsQueryWorkload) questions).problems());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.headgate.bench.dns;
 
+import io.headgate.bench.load.DatagramWorkload;
 import io.headgate.bench.load.LoadPacing;
 import java.util.List;
 
@@ -24,6 +25,23 @@ record DnsScenario(String title, DnsDataset content, boolean subnet, LoadPacing 
                     new DnsDataset.Nearest(100_000, /* isMeasured= */ true),
                     /* subnet= */ true,
                     new LoadPacing.Closed()),
+            new DnsScenario(
+                    "signed",
+                    new DnsDataset.Signed(1_000, /* existingPercent= */ 100),
+                    /* subnet= */ false,
+                    new LoadPacing.Closed()),
+            new DnsScenario(
+                    "denial",
+                    new DnsDataset.Signed(1_000, /* existingPercent= */ 0),
+                    /* subnet= */ false,
+                    new LoadPacing.Closed()),
             // A rate far below what a server can do, so that nothing queues.
             new DnsScenario("a-paced", FEW, /* subnet= */ false, new LoadPacing.Fixed(10_000)));
+
+    /** Returns a new generator of this row's queries. */
+    DatagramWorkload workload() {
+        return content instanceof DnsDataset.Signed signed
+                ? new SignedWorkload(signed)
+                : new DnsQueryWorkload(content, subnet);
+    }
 }

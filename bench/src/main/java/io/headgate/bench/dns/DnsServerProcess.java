@@ -51,7 +51,7 @@ record DnsServerProcess(
 
     /** Asks the last of the questions once. */
     private boolean answers() {
-        var questions = new DnsQueryWorkload(row.content(), row.subnet());
+        var questions = row.workload();
         int number = questions.count() - 1;
         var query = ByteBuffer.allocate(DatagramWorkload.LONGEST_BYTES);
         questions.write(number, /* id= */ 1, query);

@@ -22,7 +22,7 @@ record GdnsdSubject() implements DnsSubject {
 
     @Override
     public boolean serves(DnsScenario row) {
-        return true;
+        return !(row.content() instanceof DnsDataset.Signed);
     }
 
     @Override
@@ -31,7 +31,7 @@ record GdnsdSubject() implements DnsSubject {
         content.writeZone(
                 zones.resolve(DnsDataset.ZONE),
                 switch (content) {
-                    case DnsDataset.Names _ -> "";
+                    case DnsDataset.Names _, DnsDataset.Signed _ -> "";
                     case DnsDataset.Weighted _ -> DnsDataset.HOST + " DYNA weighted!" + DnsDataset.HOST + "\n";
                     case DnsDataset.Nearest _ -> DnsDataset.HOST + " DYNA geoip!" + DnsDataset.HOST + "\n";
                 });
@@ -51,7 +51,7 @@ record GdnsdSubject() implements DnsSubject {
 
     private static String plugin(Path folder, DnsDataset content) throws IOException {
         return switch (content) {
-            case DnsDataset.Names _ -> "";
+            case DnsDataset.Names _, DnsDataset.Signed _ -> "";
             case DnsDataset.Weighted _ ->
                 """
                     weighted => { %s => { east => [ %s, %d ], west => [ %s, %d ] } }""".formatted(

@@ -32,7 +32,7 @@ record HeadgateDns(HeadgateBuild headgate) implements DnsSubject {
 
     @Override
     public boolean serves(DnsScenario row) {
-        return true;
+        return !(row.content() instanceof DnsDataset.Signed) || headgate.documents("guides/dnssec.md");
     }
 
     @Override
@@ -55,6 +55,10 @@ record HeadgateDns(HeadgateBuild headgate) implements DnsSubject {
                           records:
                             ns1: { A: "127.0.0.1" }
                     """.formatted(DnsDataset.TTL));
+            if (content instanceof DnsDataset.Signed) {
+                // With these settings, the checks of the delegation query no other machine.
+                out.write("      dnssec: { parent: none, name-servers: [\"127.0.0.1:%d\"] }\n".formatted(port));
+            }
             for (int name = 0; name < content.names() && !readsZoneFiles; name++) {
                 out.write("        " + DnsDataset.label(name) + ": { A: \"" + DnsDataset.text(DnsDataset.address(name))
                         + "\" }\n");
@@ -69,6 +73,14 @@ record HeadgateDns(HeadgateBuild headgate) implements DnsSubject {
             return headgate.launch(
                     List.of(file.toString(), "--workers", "1", "--data", data.toString(), "--site", "east"));
         }
+        if (content instanceof DnsDataset.Signed) {
+            return headgate.launch(List.of(
+                    file.toString(),
+                    "--workers",
+                    "1",
+                    "--data",
+                    folder.resolve("data").toString()));
+        }
         return headgate.launch(file);
     }
 
@@ -80,7 +92,7 @@ record HeadgateDns(HeadgateBuild headgate) implements DnsSubject {
     /** The host with its policy, and a pool that has an endpoint at each site. */
     private static String host(DnsDataset content) {
         var policy = switch (content) {
-            case DnsDataset.Names _ -> "";
+            case DnsDataset.Names _, DnsDataset.Signed _ -> "";
             case DnsDataset.Weighted _ ->
                 "policy: weighted, weights: { east: %d, west: %d }"
                         .formatted(DnsDataset.Weighted.EAST_WEIGHT, DnsDataset.Weighted.WEST_WEIGHT);

@@ -21,13 +21,14 @@ record KnotSubject() implements DnsSubject {
 
     @Override
     public boolean serves(DnsScenario row) {
-        return row.content() instanceof DnsDataset.Names;
+        return row.content() instanceof DnsDataset.Names || row.content() instanceof DnsDataset.Signed;
     }
 
     @Override
     public ServerLaunch configure(Path folder, int port, DnsDataset content) throws IOException {
         content.writeZone(folder.resolve("zone"), "");
-        var file = Files.writeString(folder.resolve("knot.conf"), """
+        var file = Files.writeString(
+                folder.resolve("knot.conf"), """
                 server:
                     rundir: "%1$s"
                     pidfile: "%1$s/pid"
@@ -46,7 +47,16 @@ record KnotSubject() implements DnsSubject {
                     storage: "%1$s"
                     file: zone
                     journal-content: none
-                """.formatted(folder, port, DnsDataset.ZONE));
+                    %4$s
+                """.formatted(folder, port, DnsDataset.ZONE, signing(content)));
         return ServerLaunch.of("knotd", "-c", file.toString());
+    }
+
+    /** Knot signs the whole zone when it loads it, unless there are denials: those it signs for each query. */
+    private static String signing(DnsDataset content) {
+        if (content instanceof DnsDataset.Signed signed) {
+            return signed.existingPercent() == 100 ? "dnssec-signing: on" : "module: mod-onlinesign";
+        }
+        return "";
     }
 }
