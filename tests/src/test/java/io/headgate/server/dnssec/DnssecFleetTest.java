@@ -1,5 +1,4 @@
 package io.headgate.server.dnssec;
-import io.headgate.telemetry.RowCells;
 
 import static io.headgate.server.dnssec.DnssecNode.ZONE;
 import static io.headgate.server.dnssec.DnssecNode.isSigned;
@@ -11,6 +10,7 @@ import io.headgate.dns.wire.DnsMessage;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.testing.RunningStore.Run;
 import io.headgate.server.testing.ServedStore;
+import io.headgate.telemetry.RowCells;
 import io.headgate.testkit.FreePorts;
 import io.headgate.testkit.dns.Delv;
 import java.io.IOException;
@@ -163,7 +163,8 @@ class DnssecFleetTest {
         two.close();
         one.await("the request", () -> one.headgate("dnssec", "roll", ZONE).exitCode() == 0);
         String blocker = AddressText.of(two.dns) + ": no server listens there";
-        RowCells waiting = one.awaitZone("the missing server", row -> row.texts("blockers").contains(blocker));
+        RowCells waiting =
+                one.awaitZone("the missing server", row -> row.texts("blockers").contains(blocker));
         assertThat(waiting.texts("ds")).containsExactly(first);
         try (var client = new ValidatingClient(directory, parent, one.dns, two.dns)) {
             two.start();

@@ -414,4 +414,18 @@ class AttentionRulesTest {
                 .containsExactly(
                         "Transfers of a.test are out of date on west-1", "The secondary 192.0.2.9:53 of a.test lags");
     }
+
+    @Test
+    void aSignedZoneNeedsAttentionOnlyWithAWarningOrANextStep() {
+        String columns = "node zone state is_bogus warnings next_step";
+        List<DataRow> zones = List.of(
+                row(columns, "zone", "a.test", "state", "active"),
+                row(columns, "zone", "b.test", "state", "switching", "next_step", "Add the DS record."),
+                row(columns, "zone", "c.test", "state", "signing", "is_bogus", true, "warnings", List.of("No key.")));
+
+        assertThat(DnssecAttention.of(zones))
+                .extracting(AttentionItem::title)
+                .containsExactlyInAnyOrder(
+                        "DNSSEC of zone b.test needs a change", "Validating resolvers reject zone c.test");
+    }
 }

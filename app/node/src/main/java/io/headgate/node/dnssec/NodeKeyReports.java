@@ -1,7 +1,4 @@
 package io.headgate.node.dnssec;
-import io.headgate.fleet.sealed.EntryNamespace;
-import io.headgate.fleet.sealed.EntryTransfer;
-import java.nio.file.Path;
 
 import io.headgate.base.Json;
 import io.headgate.dns.rollover.KeyRequestException;
@@ -9,10 +6,13 @@ import io.headgate.dns.rollover.KeyRequests;
 import io.headgate.dns.rollover.KeyRing;
 import io.headgate.dns.rollover.NodeKeyReport;
 import io.headgate.dns.wire.DnsName;
+import io.headgate.fleet.sealed.EntryNamespace;
+import io.headgate.fleet.sealed.EntryTransfer;
 import io.headgate.fleet.sealed.FleetStorage;
 import io.headgate.node.dnssec.DnssecEntries.ProcessReport;
 import io.headgate.node.dnssec.DnssecEntries.ProcessReport.Served;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -195,7 +195,9 @@ final class RolloverRunner implements AutoCloseable {
             }
             if (ring == null) {
                 long now = Instant.now().getEpochSecond();
-                KeyRing first = nodes.standaloneKeys(apex).orElseGet(() -> KeyRollover.start(apex, zone.settingsOrDefault(), now, KeyRollover::generateKey));
+                KeyRing first = nodes.standaloneKeys(apex)
+                        .orElseGet(
+                                () -> KeyRollover.start(apex, zone.settingsOrDefault(), now, KeyRollover::generateKey));
                 boolean _ = store(writer, held, first);
                 return AFTER_FAILURE.initial();
             }

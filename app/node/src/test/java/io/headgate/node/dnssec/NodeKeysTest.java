@@ -145,4 +145,28 @@ class NodeKeysTest {
             }
         }
     }
+
+    @Test
+    void checkWarnsOfAZoneThatItsSignedParentDoesNotDelegate() {
+        String yaml = """
+                dns:
+                  bind: ["127.0.0.1:53"]
+                  zones:
+                    example.test:
+                      name-servers: [ns.example.net]
+                      dnssec: true
+                      records: { %s: { NS: ns.example.net } }
+                    dev.example.test: { name-servers: [ns.example.net] }
+                """;
+
+        assertThat(warnings(yaml.formatted("other"))).contains("example.test does not delegate this zone");
+        assertThat(warnings(yaml.formatted("dev"))).doesNotContain("does not delegate");
+    }
+
+    private static String warnings(String yaml) {
+        return switch (ConfigReader.read("front.yaml", yaml)) {
+            case ConfigResult.Valid(var _, var warnings) -> warnings.toString();
+            case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems);
+        };
+    }
 }

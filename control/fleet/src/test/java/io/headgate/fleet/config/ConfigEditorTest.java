@@ -536,6 +536,24 @@ class ConfigEditorTest {
     }
 
     @Test
+    void dnssecIsSharedOnlyWhenEveryNodeReadsItAndHasSealingKeys() {
+        apply(FRONT);
+        NodeReport old = NodeReport.builder("old", "id").featureLevel(9).build();
+        store.put(old.key(), old.value());
+        String change = """
+                dns:
+                  bind: ["127.0.0.1:53"]
+                  zones: { example.com: { name-servers: [ns.example.net], dnssec: %s } }
+                """;
+
+        assertThatThrownBy(() -> apply(change.formatted(false))).hasMessageContaining("run an earlier release: old");
+        NodeReport upgraded = NodeReport.builder("old", "id").build();
+        store.put(upgraded.key(), upgraded.value());
+        assertThatThrownBy(() -> apply(change.formatted(true))).hasMessageContaining("have no sealing keys: old");
+        assertThat(apply(change.formatted(false)).after().number()).isEqualTo(2);
+    }
+
+    @Test
     void transfersAreSharedOnlyWhenEveryNodeReadsThem() {
         apply(FRONT);
         NodeReport old = NodeReport.builder("old", "id").featureLevel(9).build();
