@@ -3,6 +3,7 @@ package io.headgate.configuration;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.base.AddressText;
 import io.headgate.configuration.objects.ConfigFiles;
 import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.configuration.yaml.ProblemCollector;
@@ -10,7 +11,6 @@ import io.headgate.configuration.yaml.YamlReader;
 import io.headgate.dns.transfer.SecondaryGroup;
 import io.headgate.dns.transfer.TransferPolicy;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -54,8 +54,7 @@ class TransferConfigTest {
                 requireNonNull(valid.configuration().dns()).zones().getFirst().transfers());
         SecondaryGroup group = policy.groups().getFirst();
         assertThat(group.networks()).hasToString("[192.0.2.7/32, 2001:db8::/32]");
-        assertThat(group.notified())
-                .containsExactly(new InetSocketAddress("192.0.2.8", 53), new InetSocketAddress("::1", 5300));
+        assertThat(group.notified()).extracting(AddressText::of).containsExactly("192.0.2.8:53", "[::1]:5300");
         assertThat(policy.hasWrittenSerial()).isFalse();
         assertThat(messages(valid)).isEmpty();
     }

@@ -5,6 +5,7 @@ import static io.headgate.server.transfer.TransferFleet.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.dns.transfer.Serials;
+import io.headgate.server.testing.NodeProcess;
 import io.headgate.server.transfer.SecondaryServer.Software;
 import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
@@ -139,6 +140,42 @@ class FleetTransferTest {
         fleet.stop(1);
         apply(RECORDS.formatted("192.0.2.28"));
         awaitEverywhere("mail", "192.0.2.28", 2);
+    }
+
+    /** The writer's move has no revision, so the dead node's content counts until its lease ends. */
+    @Test
+    @Tag("exhaustive")
+    void secondariesFollowTheWriterAfterTheNodeThatSuppliedTheSerialIsKilled() throws Exception {
+        startSecondaries(Software.KNOT, Software.NSD);
+        apply(RECORDS.formatted("192.0.2.25"));
+        try (NodeProcess first = fleet.startProcess(1)) {
+            first.await("ready: ");
+            awaitEverywhere("shop", EAST, 1);
+            fleet.start(2);
+            fleet.awaitTransfer(2, EAST);
+            first.now().destroyForcibly();
+            fleet.store.ok("put", "/headgate/datastore/orders/writer", "2 west -");
+            awaitEverywhere("shop", WEST, 2);
+        }
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void withoutTheStoreANodeKeepsTransferringTheVersionThatItsSerialNames() throws Exception {
+        writeZoneFile(1, "192.0.2.25");
+        apply("file: example.zone");
+        fleet.start(1);
+        fleet.awaitTransfer(1, "192.0.2.25");
+        fleet.stop(1);
+        fleet.start(1, "127.0.0.1:1", /* setsBind= */ true);
+        fleet.awaitTransfer(1, "192.0.2.25");
+        long before = ZoneQueries.serial(fleet.address(1));
+
+        writeZoneFile(1, "192.0.2.99");
+        Await.until(() -> fleet.status(1), () -> fleet.status(1).contains("when the store is reachable again"));
+        assertThat(ZoneQueries.addresses(fleet.address(1), "mail")).containsExactly("192.0.2.99");
+        assertThat(ZoneQueries.transfer(fleet.address(1))).contains("192.0.2.25");
+        assertThat(ZoneQueries.serial(fleet.address(1))).isEqualTo(before);
     }
 
     private void writeZoneFile(int node, String address) throws IOException {

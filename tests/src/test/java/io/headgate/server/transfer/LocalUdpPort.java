@@ -1,13 +1,15 @@
 package io.headgate.server.transfer;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 
 /** A loopback port that shows whether anything was sent to it. */
 final class LocalUdpPort implements AutoCloseable {
-    private final DatagramChannel channel = DatagramChannel.open().bind(new InetSocketAddress("127.0.0.1", 0));
+    private final DatagramChannel channel =
+            DatagramChannel.open().bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
 
     LocalUdpPort() throws IOException {
         channel.configureBlocking(false);

@@ -8,7 +8,6 @@ import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.dns.server.DnsClient;
 import io.headgate.dns.transfer.Serials;
-import io.headgate.dns.wire.DnsMessage;
 import io.headgate.dns.wire.DnsName;
 import io.headgate.dns.wire.DnsRecordType;
 import io.headgate.dns.wire.DnssecTypes;
@@ -193,13 +192,15 @@ class StandaloneTransferTest {
             awaitSecondary(nsd, "192.0.2.25");
             configure("192.0.2.26", transfers() + "\n      dnssec: true");
             awaitSecondary(nsd, "192.0.2.26");
-            DnsMessage denial = DnsClient.DEFAULT.query(
-                    secondary,
-                    OutgoingQuery.of(DnsName.parse("none.example.com"), DnsRecordType.A.code())
-                            .withDnssec());
-            assertThat(denial.authorities())
-                    .extracting(MessageRecord::type)
-                    .contains(DnssecTypes.NSEC, DnssecTypes.RRSIG);
+            var query = OutgoingQuery.of(DnsName.parse("none.example.com"), DnsRecordType.A.code())
+                    .withDnssec();
+            // The zone stays unsigned until its first key is stored.
+            Await.until(
+                    nsd::log,
+                    () -> DnsClient.DEFAULT.query(secondary, query).authorities().stream()
+                            .map(MessageRecord::type)
+                            .toList()
+                            .containsAll(List.of(DnssecTypes.NSEC, DnssecTypes.RRSIG)));
         }
     }
 }

@@ -3,6 +3,7 @@ package io.headgate.server.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.server.testing.LiveCommand;
+import io.headgate.server.testing.NodeProcess;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
@@ -11,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -83,8 +85,24 @@ public final class TransferFleet implements AutoCloseable {
         start(node, store.endpoint, /* setsBind= */ true);
     }
 
-    /** @param setsBind whether the node file has {@code dns.bind} */
     void start(int node, String endpoint, boolean setsBind) throws Exception {
+        LiveCommand started =
+                LiveCommand.start(prepare(node, endpoint, setsBind).toArray(String[]::new));
+        nodes.put(node, started);
+        started.await("ready: ");
+    }
+
+    /** Starts a node that can be killed. The caller closes it. */
+    NodeProcess startProcess(int node) throws IOException {
+        return new NodeProcess(home(node), Map.of(), prepare(node, store.endpoint, /* setsBind= */ true));
+    }
+
+    /**
+     * Writes a node's files, and returns its command line.
+     *
+     * @param setsBind whether the node file has {@code dns.bind}
+     */
+    private List<String> prepare(int node, String endpoint, boolean setsBind) throws IOException {
         Files.writeString(home(node).resolve("tsig.secret"), SecondaryServer.SECRET + "\n");
         String yaml = """
             node: { name: n%1$d }
@@ -94,15 +112,13 @@ public final class TransferFleet implements AutoCloseable {
             """.formatted(node, endpoint, webPort, adminPort)
                 + (setsBind ? "dns: { bind: ['127.0.0.1" + node + ":" + dnsPort + "'] }\n" : "");
         Path file = Files.writeString(home(node).resolve("node.yaml"), yaml);
-        LiveCommand started = LiveCommand.start(
+        return List.of(
                 "run",
                 file.toString(),
                 "--workers",
                 "1",
                 "--data",
                 home(node).resolve("data").toString());
-        nodes.put(node, started);
-        started.await("ready: ");
     }
 
     void stop(int node) {

@@ -33,7 +33,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks, after a run, the name servers of the plan, the nodes and the secondaries. Confined to one thread; blocks. */
@@ -160,8 +159,8 @@ public final class NameServerAudit {
     private List<InetSocketAddress> secondaries(DnsName name) {
         DnsConfig dns = snapshot.configuration().dns();
         boolean isHere = snapshot.addresses(drainedSite).stream().anyMatch(InetAddress::isLoopbackAddress);
-        return Stream.ofNullable(dns)
-                .flatMap(config -> config.zones().stream())
+        List<ZoneConfig> zones = dns == null ? List.of() : dns.zones();
+        return zones.stream()
                 .filter(zone -> name.isWithin(zone.zone().apex()))
                 .max(Comparator.comparingInt(zone -> zone.zone().apex().length()))
                 .map(ZoneConfig::transfers)

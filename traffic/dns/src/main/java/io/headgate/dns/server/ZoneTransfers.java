@@ -72,7 +72,8 @@ public final class ZoneTransfers {
      * returns the new length.
      */
     int replaceUdp(byte[] query, int octets, ClientAddress client, DnsResponder ordinary, byte[] response, int length) {
-        var request = new TransferResponder.Request(query, octets, address(client), response.length);
+        var request = new TransferResponder.Request(
+                query, /* length= */ octets, address(client), /* maxUdpOctets= */ response.length);
         byte[] message = ((Reply.Message) respond(request, ordinary, response, length)).octets();
         // Only an error that repeats two very long names can exceed the limit.
         int sent = message.length <= response.length ? message.length : 0;

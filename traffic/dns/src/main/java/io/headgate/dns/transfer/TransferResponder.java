@@ -46,14 +46,14 @@ public final class TransferResponder {
 
     /** The response to a request. */
     public sealed interface Reply {
-        /** @param rejection null unless a transfer of an offered zone is denied */
+        /** One message. It has a {@code rejection} only if it denies the transfer of an offered zone. */
         @SuppressWarnings("ArrayRecordComponent") // the caller sends it at once
         record Message(
                 byte[] octets,
                 QueryOutcome outcome,
                 @Nullable Rejection rejection) implements Reply {}
 
-        /** @param busy the response to send instead if too many transfers are in flight */
+        /** A full transfer. Send {@code busy} instead if too many are in flight. */
         record Transfer(DnsName zone, TransferStream stream, Supplier<byte[]> busy) implements Reply {}
     }
 

@@ -99,9 +99,9 @@ class SerialSimulationTest {
             }
             SerialAssignment last = Objects.requireNonNull(stored);
             for (Node node : nodes) {
-                assertThat(node.held).as("seed %d", seed).isNotNull();
-                assertThat(node.held.assignment()).as("seed %d", seed).isEqualTo(last);
-                assertThat(node.held.version().content()).as("seed %d", seed).isSameAs(configured);
+                HeldVersion held = Objects.requireNonNull(node.held, "seed " + seed);
+                assertThat(held.assignment()).as("seed %d", seed).isEqualTo(last);
+                assertThat(held.version().content()).as("seed %d", seed).isSameAs(configured);
             }
             assertThat(transferred.keySet())
                     .as("seed %d", seed)
