@@ -103,6 +103,8 @@ final class CheckedRecords {
     }
 
     private static OctetString rest(ByteBuffer data) {
-        return OctetString.of(data.array(), data.position(), data.remaining());
+        byte[] rest = new byte[data.remaining()];
+        data.get(rest);
+        return OctetString.of(rest);
     }
 }

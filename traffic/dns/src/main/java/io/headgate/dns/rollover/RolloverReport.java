@@ -55,7 +55,15 @@ final class RolloverReport {
         boolean shared = !state.unsigning()
                 && !movesWithoutDs()
                 && (state.phase() == KeyPhase.SHARING_DS || (state.phase() == KeyPhase.MOVING && hasOnlyPublicKeys()));
-        return shared ? List.of(state.newest().key()) : state.offered();
+        if (shared) {
+            return List.of(state.newest().key());
+        }
+        return wouldBreakAServer() ? List.of() : state.offered();
+    }
+
+    /** Returns whether a server that does not sign has appeared between the offer and the first DS record. */
+    private boolean wouldBreakAServer() {
+        return evidence.parentDs().isEmpty() && !evidence.view.servers().stream().allMatch(evidence::isCompatible);
     }
 
     /** Returns whether resolvers use the other provider without validating, which a first DS record would break. */
@@ -128,6 +136,9 @@ final class RolloverReport {
     private Action action() {
         if (state.unsigning()) {
             return changeDs(List.of(), parentDs(evidence::preventsUnsigning), "");
+        }
+        if (!state.offered().isEmpty() && wouldBreakAServer()) {
+            return Action.NONE;
         }
         return switch (state.phase()) {
             case UNSIGNED, PUBLISHING -> Action.NONE;

@@ -36,12 +36,12 @@ public record RolloverStatus(
     /**
      * The operator's next task.
      *
-     * @param text complete sentences, with the records; empty for {@link Kind#NONE}
+     * @param text complete sentences, with the records; empty for {@link Action.Kind#NONE}
      * @param add the data of the records to add: DS at the parent, or DNSKEY at the other provider
      * @param remove the data of the DS records to remove
      */
-    public record Action(Kind kind, String text, List<String> add, List<String> remove) {
-        static final Action NONE = new Action(Kind.NONE, "", List.of(), List.of());
+    public record Action(Action.Kind kind, String text, List<String> add, List<String> remove) {
+        static final Action NONE = new Action(Action.Kind.NONE, "", List.of(), List.of());
 
         public enum Kind {
             NONE,
@@ -58,7 +58,7 @@ public record RolloverStatus(
         }
     }
 
-    public record Warning(Kind kind, String text) {
+    public record Warning(Warning.Kind kind, String text) {
         public enum Kind {
             /** The parent has DS records, but none for a key that signs: validators reject Headgate's answers. */
             NO_MATCHING_DS,

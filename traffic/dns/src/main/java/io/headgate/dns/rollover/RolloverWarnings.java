@@ -85,7 +85,7 @@ final class RolloverWarnings {
     }
 
     private void checkServers() {
-        if (evidence.parentDs().stream().anyMatch(evidence::leadsToSigner)) {
+        if (!state.offered().isEmpty() || evidence.parentDs().stream().anyMatch(evidence::leadsToSigner)) {
             for (Server server : evidence.view.servers()) {
                 if (!evidence.isCompatible(server)) {
                     warn(

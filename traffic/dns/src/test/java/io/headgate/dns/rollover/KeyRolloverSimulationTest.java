@@ -15,10 +15,20 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 class KeyRolloverSimulationTest {
+    private static final int THREE_YEARS = 3 * 365;
+
     @Test
     void noAnswerIsBogusInThreeYears() throws KeyRequestException {
-        for (int run = 0; run < TestLevel.cases(200); run++) {
-            simulate(1_000 + TestLevel.seed() * 1_000 + run);
+        for (int run = 0; run < TestLevel.cases(60); run++) {
+            simulate(1_000 + TestLevel.seed() * 1_000 + run, THREE_YEARS);
+        }
+    }
+
+    /** A zone moves in only once in each run, so that takes many short ones. */
+    @Test
+    void noAnswerIsBogusInTheFirstWeeks() throws KeyRequestException {
+        for (int run = 0; run < TestLevel.cases(600); run++) {
+            simulate(1_100 + TestLevel.seed() * 1_000 + run, /* days= */ 20);
         }
     }
 
@@ -27,19 +37,19 @@ class KeyRolloverSimulationTest {
     void everySituationIsReached() throws KeyRequestException {
         Set<Reached> reached = EnumSet.noneOf(Reached.class);
         for (int seed = 0; seed < 200 && reached.size() < Reached.values().length; seed++) {
-            reached.addAll(simulate(seed));
+            reached.addAll(simulate(seed, THREE_YEARS));
         }
         assertThat(reached).containsExactlyInAnyOrder(Reached.values());
     }
 
-    static Set<Reached> simulate(long seed) throws KeyRequestException {
+    static Set<Reached> simulate(long seed, int days) throws KeyRequestException {
         var world = new RolloverWorld(seed);
         try {
-            world.run(3 * 365 * RolloverWorld.DAY, /* faults= */ true);
+            world.run(days * RolloverWorld.DAY, /* faults= */ true);
             world.settle();
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError(
-                    "simulate(" + seed + ") failed after\n" + String.join("\n", world.log) + "\n" + e, e);
+                    "simulate(" + seed + ", " + days + ") failed after\n" + String.join("\n", world.log) + "\n" + e, e);
         }
         return world.reached;
     }

@@ -47,6 +47,17 @@ class KeyRolloverTest {
     }
 
     @Test
+    void theDsRecordIsWithheldAgainIfAServerWithoutSignaturesAppears() {
+        var zone = new RolloverScript();
+        zone.proceed();
+        zone.otherServers.put("ns2", Served.UNSIGNED);
+        RolloverStatus status = zone.step();
+        assertThat(status.ds()).isEmpty();
+        assertThat(status.action().text()).isEmpty();
+        assertThat(warnings(status)).containsExactly(Kind.INCOMPATIBLE_SERVER);
+    }
+
+    @Test
     void aKeyIsReplacedAtTheEndOfItsLifetime() {
         var zone = RolloverScript.secure();
         zone.after(zone.remaining(zone.step()) - 1);
