@@ -62,6 +62,11 @@ final class KeyEvidence {
                 .toList();
     }
 
+    /** Returns whether the zone has a parent, and none of its servers has returned a DS record. */
+    boolean lacksDs() {
+        return state.settings().hasParent() && parentDs().isEmpty();
+    }
+
     boolean isSecure() {
         return parentIsKnown()
                 && !view.parents().isEmpty()
@@ -96,6 +101,10 @@ final class KeyEvidence {
     List<String> parentObjections() {
         boolean needsNewDs =
                 !state.unsigning() && (state.phase() == KeyPhase.SWITCHING || state.phase() == KeyPhase.SHARING_DS);
+        if (state.phase() == KeyPhase.SHARING_DS && lacksDs()) {
+            // Headgate's DS record alone would make the other provider bogus. The zone moves in without one.
+            return List.of();
+        }
         if (needsNewDs && parentDs().isEmpty() && state.anchorsConfirmed()) {
             return List.of();
         }
@@ -166,11 +175,8 @@ final class KeyEvidence {
     }
 
     private Optional<String> sharingObjection(Server server) {
-        // Headgate's DS record alone would make this server's DNSKEY records bogus.
-        if (!view.parents().stream()
-                .allMatch(parent ->
-                        parent.ds().stream().anyMatch(ds -> server.keySigners().contains(ds.keyTag())))) {
-            return Optional.of("signs with no key for which the parent has a DS record");
+        if (lacksDs()) {
+            return Optional.empty();
         }
         if (!server.published().containsAll(zoneSigners)) {
             return Optional.of("does not publish " + named(tags(zoneSigners)));

@@ -53,7 +53,7 @@ final class RolloverReport {
     /** Returns the newest key if the parent may have its DS record. */
     private List<DnsKey> safeKeys() {
         boolean shared = !state.unsigning()
-                && !movesWithoutDs()
+                && keepsProvidersDs()
                 && (state.phase() == KeyPhase.SHARING_DS || (state.phase() == KeyPhase.MOVING && hasOnlyPublicKeys()));
         if (shared) {
             return List.of(state.newest().key());
@@ -63,14 +63,15 @@ final class RolloverReport {
 
     /** Returns whether a server that does not sign has appeared between the offer and the first DS record. */
     private boolean wouldBreakAServer() {
-        return evidence.parentDs().isEmpty() && !evidence.view.servers().stream().allMatch(evidence::isCompatible);
+        return evidence.parentDs().isEmpty()
+                && !evidence.view.servers().stream().allMatch(evidence::isCompatible);
     }
 
-    /** Returns whether resolvers use the other provider without validating, which a first DS record would break. */
-    private boolean movesWithoutDs() {
-        return state.settings().hasParent()
-                && evidence.parentDs().isEmpty()
-                && (wait.awaitsFormerServers() || !wait.serverBlockers.isEmpty() || !evidence.parentIsKnown());
+    /** Returns whether Headgate's DS record would not be the only one, which would make the other provider bogus. */
+    private boolean keepsProvidersDs() {
+        return !evidence.lacksDs()
+                && evidence.view.parents().stream()
+                        .noneMatch(parent -> parent.ds().isEmpty());
     }
 
     private boolean hasOnlyPublicKeys() {
@@ -146,8 +147,8 @@ final class RolloverReport {
             case ACTIVE -> changeDs(missingDs(), parentDs(ds -> !evidence.isNewest(ds)), "");
             case SWITCHING ->
                 needsAnchors() ? updateAnchors() : changeDs(missingDs(), parentDs(ds -> !evidence.isNewest(ds)), "");
-            case SHARING_KEYS -> movesWithoutDs() ? changeDelegation() : addDnskey();
-            case SHARING_DS -> movesWithoutDs() ? changeDelegation() : addDs();
+            case SHARING_KEYS -> evidence.lacksDs() ? Action.NONE : addDnskey();
+            case SHARING_DS -> keepsProvidersDs() ? addDs() : Action.NONE;
             case MOVING -> changeDelegation();
         };
     }

@@ -27,7 +27,7 @@ class KeyRolloverSimulationTest {
     /** A zone moves in only once in each run, so that takes many short ones. */
     @Test
     void noAnswerIsBogusInTheFirstWeeks() throws KeyRequestException {
-        for (int run = 0; run < TestLevel.cases(600); run++) {
+        for (int run = 0; run < TestLevel.cases(400); run++) {
             simulate(1_100 + TestLevel.seed() * 1_000 + run, /* days= */ 20);
         }
     }

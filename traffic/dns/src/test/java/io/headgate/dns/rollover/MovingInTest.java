@@ -115,6 +115,23 @@ class MovingInTest {
         assertThat(status.action().kind()).isEqualTo(Action.Kind.CHANGE_DELEGATION);
     }
 
+    /** Found by the simulation: resolvers still had DNSKEY records that only the provider's key signed. */
+    @Test
+    void aZoneThatLosesItsDsRecordWhileMovingInGetsANewOneOnlyAfterTheMove() throws KeyRequestException {
+        importKeys(publicHalf(ksk), publicHalf(zsk));
+        provide(zone.newest());
+        zone.proceed();
+        assertThat(zone.phase()).isEqualTo(KeyPhase.SHARING_DS);
+        zone.ds = Set.of();
+        zone.otherServers.clear();
+        zone.step();
+        RolloverStatus status = zone.after(20);
+        assertThat(status.ds()).isEmpty();
+        assertThat(status.action().kind()).isEqualTo(Action.Kind.NONE);
+        assertThat(zone.proceed().ds()).hasSize(1);
+        assertThat(zone.phase()).isEqualTo(KeyPhase.SWITCHING);
+    }
+
     @Test
     void theDelegationIsNotToChangeWhileAKeyOfTheProviderIsMissing() throws KeyRequestException {
         provide();

@@ -254,7 +254,7 @@ final class RolloverWorld {
         if (faults && chance(faultRate)) {
             injectFault();
         }
-        if (faults && chance(idle ? 0.05 : 0.02)) {
+        if (faults && chance(idle || (hasty && !delegated) ? 0.05 : 0.02)) {
             changeSomething();
         }
         replicate();
