@@ -127,7 +127,7 @@ public final class KeyRollover {
             case SIGNING -> Math.max(zone, key); // unsigned answers, the denial of DNSKEY, and keys from before
             case PUBLISHING -> changesAlgorithm(state) ? Math.max(key, zone) : key;
             case SWITCHING -> Math.max(ds, zone);
-            case SHARING_KEYS -> Math.max(key, zone);
+            case SHARING_KEYS -> key;
             case SHARING_DS -> ds;
             case MOVING -> zone; // the zone may have been unsigned before the import
             case ACTIVE, UNSIGNED -> NO_WAIT;
