@@ -3,6 +3,7 @@ package io.headgate.dns.rollover;
 import io.headgate.dns.rollover.DelegationView.Failure;
 import io.headgate.dns.wire.DnsMessage;
 import io.headgate.dns.wire.DnsName;
+import io.headgate.dns.wire.IpAddress;
 import io.headgate.dns.wire.MessageRecord;
 import io.headgate.dns.wire.OctetString;
 import io.headgate.dns.wire.RecordSet;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -64,8 +66,11 @@ final class ServerFinder {
     }
 
     private static String shown(InetSocketAddress address) {
-        String host = address.getAddress().getHostAddress();
-        return (address.getAddress() instanceof Inet4Address ? host : "[" + host + "]") + ":" + address.getPort();
+        ByteBuffer octets = ByteBuffer.wrap(address.getAddress().getAddress());
+        String host = address.getAddress() instanceof Inet4Address
+                ? new IpAddress.V4(octets.getInt()).toString()
+                : "[" + new IpAddress.V6(octets.getLong(), octets.getLong()) + "]";
+        return host + ":" + address.getPort();
     }
 
     List<RecordSet> localRecords(DnsName owner, int type) {

@@ -158,7 +158,7 @@ class DelegationCheckTest {
                 .isEqualTo(new DelegationView(
                         List.of(
                                 new Parent("a.gtld.net (192.0.2.1:53)", Set.of(DS), 86_400),
-                                new Parent("a.gtld.net ([2001:db8:0:0:0:0:0:1]:53)", Set.of(DS), 86_400)),
+                                new Parent("a.gtld.net ([2001:db8::1]:53)", Set.of(DS), 86_400)),
                         List.of(),
                         List.of(expected("ns.example.com", "192.0.2.10:53"), expected("ns.other.net", "192.0.2.20:53")),
                         List.of(),
@@ -171,7 +171,7 @@ class DelegationCheckTest {
         responses.remove("2001:db8:0:0:0:0:0:1 example.com. DS");
         respond("192.0.2.10", "example.com. DNSKEY", NOT_AUTHORITATIVE | 2, List.of());
         respond("192.0.2.20", "example.com. SOA", NOT_AUTHORITATIVE, records(SOA));
-        assertThat(check().parentFailures()).containsExactly("a.gtld.net ([2001:db8:0:0:0:0:0:1]:53): no response");
+        assertThat(check().parentFailures()).containsExactly("a.gtld.net ([2001:db8::1]:53): no response");
         assertThat(check().serverFailures())
                 .extracting(Failure::message)
                 .containsExactly(
@@ -233,7 +233,7 @@ class DelegationCheckTest {
         server("2001:db8:0:0:0:0:0:7");
         DelegationView view = check(settings(false, List.of(), List.of("[2001:db8::7]:5353")));
         assertThat(view.parents()).isEmpty();
-        assertThat(view.servers()).extracting(Server::address).containsExactly("[2001:db8:0:0:0:0:0:7]:5353");
+        assertThat(view.servers()).extracting(Server::address).containsExactly("[2001:db8::7]:5353");
     }
 
     @Test
