@@ -128,7 +128,7 @@ class KeyFilesTest {
             @ DNSKEY 257 3 8 AP//AQ==            | f:1: the public key is not one of algorithm 8
             ~@ DNSKEY ( 257                      | f:2: unclosed parenthesis
             example.com. DS 1 13 2 AB            | f: no key found (expected: DNSKEY records
-            Private-key-format: v1.3~Algorithm: 7 (NSEC3RSASHA1)      | f:2: algorithm: 7 (expected: 8, 10, 13, 14 or 15)
+            Private-key-format: v1.3~Algorithm: 7 (NSEC3RSASHA1) | f:2: algorithm: 7 (expected: 8, 10, 13, 14 or 15)
             Private-key-format: v1.3~Algorithm: 13                    | f: the field PrivateKey is missing
             Private-key-format: v1.3~Algorithm: 13~PrivateKey: SECRET! | f:3: the key is malformed (expected: Base64)
             Private-key-format: v1.3~Algorithm: 15~PrivateKey: SECRET | f:2: the key is not a valid one of algorithm 15
