@@ -160,6 +160,15 @@ class DnsImportTest {
             assertThat(report.get("omitted").propertyNames()).containsExactly("DNSKEY", "NSEC3", "NSEC3PARAM", "RRSIG");
             assertThat(report.at("/warnings/0").asString()).contains("is signed", "headgate dnssec import");
             assertThat(Files.readAllLines(file)).hasSize(2 + 5);
+
+            String unsigned = report.get("configuration").asString();
+            Path configuration = Files.writeString(directory.resolve("headgate.yaml"), unsigned);
+            String compare = "dns compare example.com --from " + AddressText.of(old.address()) + " -f " + configuration;
+            assertThat(run(compare).err()).contains("Do not switch the delegation yet");
+            Files.writeString(configuration, unsigned.replace("{ file", "{ dnssec: true, file"));
+            assertThat(run(compare).err())
+                    .contains("headgate dnssec status example.com")
+                    .doesNotContain("Do not");
         }
     }
 

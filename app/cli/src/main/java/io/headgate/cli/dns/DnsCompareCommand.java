@@ -101,7 +101,11 @@ final class DnsCompareCommand implements Callable<Integer> {
             warnings.add("without a transfer, names that only the old server has were not compared.");
         }
         if (result.signed()) {
-            warnings.add(ZoneComparisonText.signedWarning(name));
+            warnings.add(
+                    zone.dnssec() == null
+                            ? ZoneComparisonText.signedWarning(name)
+                            : "keys and signatures were not compared. Switch the delegation only when headgate dnssec status "
+                                    + name + " shows that step.");
         }
         return new ComparedZone(name, source.server(), warnings, result);
     }

@@ -81,6 +81,6 @@ final class ZoneComparisonText {
     /** Returns the warning for a zone that the old server signs, and Headgate does not yet. */
     static String signedWarning(String zone) {
         return zone + " is signed with DNSSEC. Do not switch the delegation yet: validating resolvers would reject"
-                + " Headgate's answers. First take over its keys; see headgate dnssec import --help.";
+                + " Headgate's answers. First run headgate dnssec import with its keys, and set dnssec: true.";
     }
 }
