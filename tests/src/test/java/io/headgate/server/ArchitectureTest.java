@@ -297,7 +297,7 @@ class ArchitectureTest {
     void onlyAddressTextUsesTheJdksAddressFormat() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages(headgate("property"))
+                .resideOutsideOfPackages(headgate("property testkit.dns"))
                 .and()
                 .doNotBelongToAnyOf(AddressText.class)
                 .should()
