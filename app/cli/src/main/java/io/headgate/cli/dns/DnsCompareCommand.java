@@ -104,8 +104,8 @@ final class DnsCompareCommand implements Callable<Integer> {
             warnings.add(
                     zone.dnssec() == null
                             ? ZoneComparisonText.signedWarning(name)
-                            : "keys and signatures were not compared. Switch the delegation only when headgate dnssec status "
-                                    + name + " shows that step.");
+                            : "keys and signatures were not compared. Switch the delegation only when"
+                                    + " headgate dnssec status " + name + " shows that step.");
         }
         return new ComparedZone(name, source.server(), warnings, result);
     }
