@@ -251,7 +251,7 @@ class DnssecFleetTest {
 
         configure(single, "sealing.keys");
         apply(dnssec);
-        single.start();
+        assertThat(isSigned(single.startAndCatchFirstResponse())).isTrue();
         assertThat(single.awaitDs()).isEqualTo(ds);
         assertValidates(single, ds);
     }

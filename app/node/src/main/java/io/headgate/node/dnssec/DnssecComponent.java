@@ -109,8 +109,8 @@ public final class DnssecComponent implements NodeComponent {
 
     private boolean hasKeysOnDisk() {
         EntryNamespace namespace = EntryNamespace.DNSSEC;
-        return Files.exists(
-                context.data().resolve(context.nodeFile() == null ? namespace.directory() : namespace.copyDirectory()));
+        return Files.exists(context.data().resolve(namespace.directory()))
+                || (context.nodeFile() != null && Files.exists(context.data().resolve(namespace.copyDirectory())));
     }
 
     /** Starts the service unless it runs, and returns once the DNS server has its keys. */

@@ -13,6 +13,7 @@ import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.sealed.DirectoryStorage;
 import io.headgate.fleet.sealed.EntryNamespace;
 import io.headgate.fleet.sealed.EntryStorage.Writer;
+import io.headgate.fleet.sealed.EntryTransfer;
 import io.headgate.fleet.sealed.FleetStorage;
 import io.headgate.fleet.sealed.UpdatableStorage;
 import io.headgate.fleet.secrets.SealingKeyStatus;
@@ -83,7 +84,7 @@ final class DnssecService implements AutoCloseable {
                         context.tasks());
         task = context.tasks().platformTask("dnssec", this::step);
         rings = new ZoneKeyRings(storage, this::wake);
-        reports = new NodeKeyReports(fleet, context.data());
+        reports = new NodeKeyReports(fleet);
         publisher = new KeyPublisher(
                 storage, rings, zones, this::knownEntries, dns::publishKeys, reports::publish, context.events());
         runner = new RolloverRunner(
@@ -119,6 +120,10 @@ final class DnssecService implements AutoCloseable {
     /** Loads the keys. Changes none until {@link #allowLeading}. */
     void start() throws IOException {
         try {
+            if (fleet != null) {
+                rings.inherit(EntryTransfer.read(
+                        EntryNamespace.DNSSEC, context.data().resolve(EntryNamespace.DNSSEC.directory())));
+            }
             storage.start(rings);
         } catch (IOException e) {
             throw new IOException("cannot load the DNSSEC keys in " + context.data() + ": " + ErrorText.of(e), e);
@@ -159,6 +164,7 @@ final class DnssecService implements AutoCloseable {
         try {
             Optional<Writer> writer = lead();
             restoreLostKeys();
+            storeInheritedKeys();
             return writer.isEmpty() || !reports.isKnown()
                     ? POLL_INTERVAL
                     : runner.run(writer.get(), zones, POLL_INTERVAL);
@@ -187,6 +193,15 @@ final class DnssecService implements AutoCloseable {
         return nodes.stream()
                         .anyMatch(node -> node.refused() != 0 && node.node().equals(context.name()))
                 && nodes.stream().anyMatch(node -> node.refused() == 0);
+    }
+
+    /** Does not wait for the lease, and precedes the leader's round, which would generate other keys. */
+    private void storeInheritedKeys() throws IOException {
+        if (mayLead) {
+            for (KeyRing ring : rings.inherited().values()) {
+                boolean _ = rings.store(ring.state().apex(), Held.NONE, ring);
+            }
+        }
     }
 
     private void restoreLostKeys() throws IOException {

@@ -100,10 +100,14 @@ final class KeyPublisher {
         }
         Map<DnsName, ZoneKeys> next = new HashMap<>();
         Map<String, ProcessReport.Served> report = new TreeMap<>();
+        Map<DnsName, KeyRing> inherited = rings.inherited();
         zones.forEach((apex, zone) -> {
             // Read before the ring, which the storage delivers before it counts as synchronized.
             boolean isSynchronized = storage.hasSynchronized();
             KeyRing ring = rings.held(apex).ring();
+            if (ring == null && (isSynchronized || !hasStoredEntry(apex))) {
+                ring = inherited.get(apex);
+            }
             long generation;
             if (rings.isUnreadable(apex) || (ring == null && !isSynchronized && mayBeSigned(apex, zone))) {
                 next.put(apex, ZoneKeys.unavailable(apex));
@@ -129,8 +133,11 @@ final class KeyPublisher {
 
     /** A zone that has just got its setting has no DS record yet, so it keeps answering while the store is down. */
     private boolean mayBeSigned(DnsName apex, ServedZone zone) {
-        return knownEntries.get().contains(DnssecEntries.key(DnssecEntries.KEYS, apex))
-                || (zone.isConfigured() && !answeredUnsigned.contains(apex));
+        return hasStoredEntry(apex) || (zone.isConfigured() && !answeredUnsigned.contains(apex));
+    }
+
+    private boolean hasStoredEntry(DnsName apex) {
+        return knownEntries.get().contains(DnssecEntries.key(DnssecEntries.KEYS, apex));
     }
 
     private void logIfUnavailable(DnsName apex, ZoneKeys keys) {

@@ -6,13 +6,10 @@ import io.headgate.dns.rollover.KeyRequests;
 import io.headgate.dns.rollover.KeyRing;
 import io.headgate.dns.rollover.NodeKeyReport;
 import io.headgate.dns.wire.DnsName;
-import io.headgate.fleet.sealed.EntryNamespace;
-import io.headgate.fleet.sealed.EntryTransfer;
 import io.headgate.fleet.sealed.FleetStorage;
 import io.headgate.node.dnssec.DnssecEntries.ProcessReport;
 import io.headgate.node.dnssec.DnssecEntries.ProcessReport.Served;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,15 +25,12 @@ final class NodeKeyReports implements RolloverRunner.Nodes {
     /** Null on a standalone node. */
     private final @Nullable FleetStorage fleet;
 
-    private final Path data;
-
     /** The fleet's reports as last read, and their parsed form, by node. Guarded by this. */
     private Map<String, List<String>> texts = Map.of();
 
     private Map<String, List<Optional<ProcessReport>>> byNode = Map.of();
 
-    NodeKeyReports(@Nullable FleetStorage fleet, Path data) {
-        this.data = data;
+    NodeKeyReports(@Nullable FleetStorage fleet) {
         this.fleet = fleet;
     }
 
@@ -93,16 +87,6 @@ final class NodeKeyReports implements RolloverRunner.Nodes {
         } catch (KeyRequestException _) {
             return Optional.empty();
         }
-    }
-
-    @Override
-    public Optional<KeyRing> standaloneKeys(DnsName apex) throws IOException {
-        if (fleet == null) {
-            return Optional.empty();
-        }
-        var entries = EntryTransfer.read(EntryNamespace.DNSSEC, data.resolve(EntryNamespace.DNSSEC.directory()));
-        return Optional.ofNullable(entries.get(DnssecEntries.key(DnssecEntries.KEYS, apex)))
-                .flatMap(entry -> DnssecEntries.decode(apex, entry));
     }
 
     @Override

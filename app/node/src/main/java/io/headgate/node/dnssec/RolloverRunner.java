@@ -66,9 +66,6 @@ final class RolloverRunner implements AutoCloseable {
 
         /** Returns the keys without their memory of the standalone node that has become this fleet, if they have it. */
         Optional<KeyRing> adopt(KeyRing ring);
-
-        /** Returns the keys with which this node signed a zone before it had a store. */
-        Optional<KeyRing> standaloneKeys(DnsName apex) throws IOException;
     }
 
     private final ZoneKeyRings rings;
@@ -195,9 +192,7 @@ final class RolloverRunner implements AutoCloseable {
             }
             if (ring == null) {
                 long now = Instant.now().getEpochSecond();
-                KeyRing first = nodes.standaloneKeys(apex)
-                        .orElseGet(
-                                () -> KeyRollover.start(apex, zone.settingsOrDefault(), now, KeyRollover::generateKey));
+                KeyRing first = KeyRollover.start(apex, zone.settingsOrDefault(), now, KeyRollover::generateKey);
                 boolean _ = store(writer, held, first);
                 return AFTER_FAILURE.initial();
             }

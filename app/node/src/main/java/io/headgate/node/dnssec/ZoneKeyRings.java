@@ -22,6 +22,9 @@ final class ZoneKeyRings implements EntryStorage.Listener {
     private final Map<DnsName, Held> byZone = new ConcurrentHashMap<>();
     private final Map<DnsName, Progress> progress = new ConcurrentHashMap<>();
 
+    /** The keys with which this node signed before it had a store. Those in the store take precedence. */
+    private final Map<DnsName, KeyRing> standalone = new ConcurrentHashMap<>();
+
     /**
      * One zone's keys.
      *
@@ -38,6 +41,19 @@ final class ZoneKeyRings implements EntryStorage.Listener {
     ZoneKeyRings(UpdatableStorage storage, Runnable onChange) {
         this.storage = storage;
         this.onChange = onChange;
+    }
+
+    /** Adds the entries of a standalone node's directory, for the zones that have none in the storage. */
+    void inherit(Map<String, Entry> entries) {
+        entries.forEach((key, entry) -> DnssecEntries.zone(DnssecEntries.KEYS, key)
+                .flatMap(apex -> DnssecEntries.decode(apex, entry))
+                .ifPresent(ring -> standalone.put(ring.state().apex(), ring)));
+    }
+
+    /** Returns the {@linkplain #inherit inherited} keys of the zones for which the storage has shown no entry. */
+    Map<DnsName, KeyRing> inherited() {
+        standalone.keySet().removeIf(apex -> held(apex).ring() != null || isUnreadable(apex));
+        return Map.copyOf(standalone);
     }
 
     @Override

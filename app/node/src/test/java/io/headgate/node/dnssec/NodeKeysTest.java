@@ -101,6 +101,27 @@ class NodeKeysTest {
     }
 
     @Test
+    void theKeysOfAFormerStandaloneNodeSignUntilTheStoreHasOthers() {
+        try (var storage = withoutStore()) {
+            var rings = new ZoneKeyRings(storage, () -> {});
+            rings.inherit(Map.of(KEY, DnssecEntries.encode(KeyRequests.unsign(first))));
+            assertThat(published(storage, rings, Map.of(), "false", Set.of()))
+                    .extractingByKey(APEX)
+                    .extracting(ZoneKeys::zoneSigners)
+                    .isEqualTo(first.zoneKeys().orElseThrow().zoneSigners());
+            assertThat(published(storage, rings, Map.of(), "false", Set.of(KEY)))
+                    .isEqualTo(Map.of(APEX, ZoneKeys.unavailable(APEX)));
+
+            // The fleet's keys have a lower revision.
+            KeyRing ofFleet = KeyRollover.start(APEX, RolloverSettings.DEFAULT, 1, KeyRollover::generateKey);
+            rings.changed(Map.of(KEY, DnssecEntries.encode(ofFleet)), Set.of());
+            assertThat(published(storage, rings, Map.of(), "true", Set.of(KEY)))
+                    .isEqualTo(Map.of(APEX, ofFleet.zoneKeys().orElseThrow()));
+            assertThat(rings.inherited()).isEmpty();
+        }
+    }
+
+    @Test
     void olderOrDeletedKeysDoNotReplaceThoseInUse() {
         try (var storage = withoutStore()) {
             var rings = new ZoneKeyRings(storage, () -> {});
@@ -128,7 +149,7 @@ class NodeKeysTest {
             storage.start(rings);
             var writer = storage.lead().orElseThrow();
             var rounds = new AtomicInteger();
-            var nodes = new NodeKeyReports(/* fleet= */ null, directory);
+            var nodes = new NodeKeyReports(/* fleet= */ null);
 
             try (var runner = new RolloverRunner(rings, nodes, true, events, tasks, rounds::incrementAndGet)) {
                 Await.until("a round with the key", () -> {
