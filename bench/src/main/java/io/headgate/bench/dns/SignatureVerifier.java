@@ -100,7 +100,7 @@ record SignatureVerifier(List<PublicKey> keys) {
         try {
             var verifier = Signature.getInstance("SHA256withECDSAinP1363Format");
             verifier.initVerify(key);
-            verifier.update(signed.array(), 0, signed.position());
+            verifier.update(signed.flip());
             return verifier.verify(message, signatureAt, SignedResponse.SIGNATURE_BYTES);
         } catch (GeneralSecurityException _) {
             return false;

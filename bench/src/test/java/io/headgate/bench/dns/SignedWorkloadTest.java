@@ -57,7 +57,8 @@ class SignedWorkloadTest {
     @Test
     void aWrongSignatureIsAProblem() throws IOException {
         ByteBuffer forged = message(DENIAL);
-        forged.array()[forged.limit() - SignedResponse.OPT_BYTES - 1]++;
+        int last = forged.limit() - SignedResponse.OPT_BYTES - 1;
+        forged.put(last, (byte) (forged.get(last) + 1));
 
         assertThat(workload.isRight(MISSING, forged)).isTrue();
         assertThat(workload.problems(SignatureVerifier.of(message(KEYS))))

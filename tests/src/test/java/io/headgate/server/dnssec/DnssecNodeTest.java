@@ -218,7 +218,7 @@ class DnssecNodeTest {
                 node.awaitZone("the next step", row -> row.text("nextStep").contains("Change the NS records"));
                 client.assertAlwaysSecure();
 
-                previous.close();
+                previous.stop();
                 configure(settings(parent.address, node.dns));
                 parent.setDs(node.awaitDs(oldDs));
                 assertThat(node.awaitState("active").texts("keys"))

@@ -157,6 +157,10 @@ final class SigningKnot implements AutoCloseable {
 
     @Override
     public void close() {
+        stop();
+    }
+
+    void stop() {
         process.destroyForcibly().onExit().join();
     }
 }

@@ -10,6 +10,7 @@ import io.headgate.dns.wire.DnssecTypes;
 import io.headgate.dns.wire.MessageRecord;
 import io.headgate.dns.wire.OutgoingQuery;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,7 +79,7 @@ final class ReferenceSigning {
 
     private static boolean isSecure() throws IOException {
         DnsMessage response = DnsClient.DEFAULT.query(
-                new InetSocketAddress("127.0.0.1", 53),
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 53),
                 OutgoingQuery.of(DnsName.parse("shop." + ZONE), DnsRecordType.A.code())
                         .withRecursion()
                         .withDnssec());

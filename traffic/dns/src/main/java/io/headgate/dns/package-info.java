@@ -8,6 +8,8 @@
  *   <li>{@code dns.steering}: answers that depend on the client's network and on which sites are up (GeoDNS, failover).
  *   <li>{@code dns.zone}: compiled zones and zone files.
  *   <li>{@code dns.map}: computes GeoDNS maps from measured latency and site capacity.
+ *   <li>{@code dns.dnssec}: keys, signatures, and the tables and cache that hold them.
+ *   <li>{@code dns.rollover}: the state machine that introduces, replaces and withdraws a zone's keys.
  *   <li>{@code dns.migration}: imports a zone from another server, and compares the answers of both.
  *   <li>{@code dns.transfer}: outgoing zone transfers, their serials, NOTIFY and TSIG.
  *   <li>{@code dns.server}: UDP and TCP sockets and their event loops.
@@ -40,6 +42,8 @@
  *   <li>For each batch of datagrams, read the latest snapshot once and call {@code begin}. For each datagram, call
  *       {@code respondUdp}, send a non-empty response from the address to which the query was sent, and count
  *       {@code outcome()}.
+ *   <li>If {@code pending()} is not null after a response, that response lacks DNSSEC signatures. Send the result of
+ *       its {@code complete} instead, and call that on another thread.
  *   <li>Over TCP (RFC 7766), read and write the two-octet length before each message and call {@code respondTcp}. Close
  *       connections that are idle, exceed a limit, or sent a message that gets no response.
  * </ol>

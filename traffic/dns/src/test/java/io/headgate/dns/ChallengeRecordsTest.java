@@ -122,7 +122,9 @@ class ChallengeRecordsTest {
                 "shop.example.test. 60 NS ns.other.test.",
                 NAME + " 60 CNAME a.other.test.",
                 NAME + " 60 CNAME " + NAME)) {
-            assertThat(publishingIn(line).snapshot().overlays().challenges()).as(line).isNull();
+            assertThat(publishingIn(line).snapshot().overlays().challenges())
+                    .as(line)
+                    .isNull();
         }
     }
 

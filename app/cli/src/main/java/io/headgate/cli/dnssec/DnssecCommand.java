@@ -44,7 +44,7 @@ import picocli.CommandLine.Spec;
 public final class DnssecCommand {
 
     /** The options and the output of all subcommands. */
-    private abstract static class DnssecSubcommand implements Callable<Integer> {
+    abstract static class DnssecSubcommand implements Callable<Integer> {
         @Spec
         private CommandSpec spec = CommandSpec.create();
 
@@ -77,7 +77,7 @@ public final class DnssecCommand {
     }
 
     /** A subcommand that changes one zone, and prints its new status. */
-    private abstract static class ZoneKeyChange extends DnssecSubcommand {
+    abstract static class ZoneKeyChange extends DnssecSubcommand {
         @Parameters(index = "0", paramLabel = "ZONE", description = "Name of the zone, such as example.com.")
         private String zone = "";
 

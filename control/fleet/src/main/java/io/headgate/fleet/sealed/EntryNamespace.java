@@ -52,6 +52,8 @@ public enum EntryNamespace {
 
     private final String id;
     private final String singular;
+
+    @SuppressWarnings("ImmutableEnumChecker") // a record of strings
     private final Wording wording;
 
     EntryNamespace(String id, String singular, Wording wording) {
