@@ -85,7 +85,7 @@ record DebianPackage(ReleaseInputs release, String maintainer) {
                 Maintainer: %s
                 Installed-Size: %d
                 Depends: libc6 (>= %s), %s
-                Recommends: ca-certificates, logrotate
+                Recommends: ca-certificates, libssl3, logrotate
                 Suggests: nftables, conntrack
                 Section: net
                 Priority: optional

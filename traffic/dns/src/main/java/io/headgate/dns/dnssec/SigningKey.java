@@ -5,12 +5,14 @@ import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.interfaces.RSAKey;
 import java.security.spec.ECGenParameterSpec;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** A DNSSEC key with its private half. Immutable; two are equal if their DNSKEY records are. */
 public final class SigningKey {
@@ -22,6 +24,13 @@ public final class SigningKey {
     private final PrivateKey privateKey;
     private final int tag;
     private final int signatureOctets;
+
+    /** Set by the first signature. Threads that race create equivalent signers. */
+    private volatile @Nullable Signer signer;
+
+    private interface Signer {
+        byte[] sign(byte[] data, int length) throws GeneralSecurityException;
+    }
 
     /**
      * Pairs the halves, without checking that they belong together.
@@ -86,14 +95,38 @@ public final class SigningKey {
     }
 
     byte[] sign(byte[] data, int length) {
+        Signer chosen = signer;
+        if (chosen == null) {
+            chosen = fastestSigner();
+            signer = chosen;
+        }
         try {
-            Signature signature = Signature.getInstance(algorithm.signatureName());
-            signature.initSign(privateKey);
-            signature.update(data, 0, length);
-            return signature.sign();
+            return chosen.sign(data, length);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("cannot sign with " + this, e);
         }
+    }
+
+    private Signer fastestSigner() {
+        OpenSslSigner openSsl = algorithm == DnssecAlgorithm.ECDSAP256SHA256
+                ? OpenSslSigner.of(pkcs8()).orElse(null)
+                : null;
+        if (openSsl == null) {
+            return this::signWithJdk;
+        }
+        return (data, length) -> {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            digest.update(data, 0, length);
+            byte[] signature = openSsl.sign(digest.digest());
+            return signature == null ? signWithJdk(data, length) : signature;
+        };
+    }
+
+    private byte[] signWithJdk(byte[] data, int length) throws GeneralSecurityException {
+        Signature signature = Signature.getInstance(algorithm.signatureName());
+        signature.initSign(privateKey);
+        signature.update(data, 0, length);
+        return signature.sign();
     }
 
     @Override

@@ -16,15 +16,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The threads that make DNSSEC signatures, each of which costs as much as answering dozens of queries. Thread-safe.
+ * The threads that make DNSSEC signatures, each of which costs as much as answering several queries. Thread-safe.
  *
  * <p>They complete responses for the zones' own names first, then those for names that clients have made up, and sign
  * ahead when no query waits. Each kind of response has a bounded queue, so a flood of random names delays only other
  * denials and wildcard answers.
  */
 final class SigningPool implements AutoCloseable {
-    /** About 50 ms of work for a thread. A resolver would not wait much longer for a nearby server. */
-    static final int MADE_UP_PER_THREAD = 384;
+    /** Tens of milliseconds of work for a thread. A resolver would not wait much longer for a nearby server. */
+    static final int MADE_UP_PER_THREAD = 512;
 
     /** After a change of keys, this many queries may wait for the first signatures of popular names. */
     private static final int URGENT_PER_THREAD = 4_096;
