@@ -208,7 +208,8 @@ class DnssecNodeTest {
                             .toList());
             List<String> command = new ArrayList<>(List.of("dnssec", "import", ZONE, published.toString()));
             previous.privateKeyFiles().forEach(file -> command.add(file.toString()));
-            assertThat(node.ok(command.toArray(String[]::new))).contains(": moving", "imported");
+            assertThat(node.ok(command.toArray(String[]::new)))
+                    .contains(": moving", "imported", "Next step: Add the zone");
 
             node.close();
             configure(settings(parent.address, previous.address, node.dns));

@@ -101,7 +101,7 @@ record DnssecRequests(DnssecComponent component, @Nullable SharedConfigSource sh
             throw cannotStore(e);
         }
         RolloverSettings settings =
-                service.served(apex).map(ServedZone::settingsOrDefault).orElse(RolloverSettings.DEFAULT);
+                service.served(apex).map(ServedZone::settingsOrDefault).orElse(RolloverSettings.UNSERVED);
         return change(
                 service,
                 apex,

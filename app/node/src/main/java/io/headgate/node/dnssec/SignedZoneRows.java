@@ -4,6 +4,7 @@ import io.headgate.configuration.model.ZoneConfig;
 import io.headgate.dns.rollover.KeyEntry;
 import io.headgate.dns.rollover.KeyRing;
 import io.headgate.dns.rollover.KeyState;
+import io.headgate.dns.rollover.RolloverSettings;
 import io.headgate.dns.rollover.RolloverStatus;
 import io.headgate.dns.rollover.RolloverStatus.Action;
 import io.headgate.dns.rollover.RolloverStatus.Warning;
@@ -42,15 +43,25 @@ final class SignedZoneRows {
                 state.keys().stream().map(SignedZoneRows::describe).toList(),
                 state.keys().isEmpty() ? null : time(state.keys().getLast().createdEpochSecond()),
                 time(state.phaseEpochSecond()),
-                zone == null || status == null ? idle(whyUnchecked(zone), List.of()) : advice(apex, zone, status),
+                zone == null || status == null ? unchecked(state, zone) : advice(apex, zone, status),
                 status == null ? Records.NONE : new Records(status.ds(), status.dnskeys(), status.parentDs()),
                 progress == null ? null : time(progress.checkedEpochSecond()));
     }
 
-    private static String whyUnchecked(@Nullable ServedZone zone) {
-        return zone == null
-                ? "The configuration lacks this zone. Its keys are kept, and are used once it is added."
-                : "The parent and the name servers have not been checked since the keys changed.";
+    private static Advice unchecked(KeyState state, @Nullable ServedZone zone) {
+        if (zone != null) {
+            return idle("The parent and the name servers have not been checked since the keys changed.", List.of());
+        }
+        return new Advice(
+                "nothing",
+                /* until= */ null,
+                "The configuration lacks this zone. Its keys are kept, and are used once it is added.",
+                List.of(),
+                state.settings().equals(RolloverSettings.UNSERVED)
+                        ? "Add the zone to the configuration, with dnssec: true."
+                        : null,
+                List.of(),
+                /* isBogus= */ false);
     }
 
     private static SignedZoneRow withoutKeys(DnsName apex, @Nullable ServedZone zone, String state, Advice advice) {

@@ -20,7 +20,7 @@ public final class TsigKeyFile {
      * @throws IllegalArgumentException if the text is neither
      */
     public static TsigKey parse(String text) {
-        List<String> tokens = TOKEN.matcher(text)
+        List<String> tokens = TOKEN.matcher(text.replace("\uFEFF", ""))
                 .results()
                 .map(MatchResult::group)
                 .filter(token -> !token.startsWith("#") && !token.startsWith("//") && !token.startsWith("/*"))

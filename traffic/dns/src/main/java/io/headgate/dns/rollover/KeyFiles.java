@@ -42,12 +42,15 @@ public final class KeyFiles {
     /** The owner, the TTL and the class. */
     private static final int MAX_FIELDS_BEFORE_TYPE = 3;
 
+    /** The start of the {@code .state} file that BIND keeps beside each key. */
+    private static final String BIND_STATE = "; This is the state of key ";
+
     private KeyFiles() {}
 
     /**
      * Returns the keys of the files' DNSKEY records. A file has either one private key, in BIND's format or as
      * unencrypted PKCS #8 in PEM, or DNSKEY records, as a zone file or {@code dig} shows them. Other records are
-     * ignored, and so are the dates in BIND's files.
+     * ignored, and so are BIND's dates and state files.
      *
      * @throws KeyRequestException if a file has no key, or a private key belongs to none of the records
      */
@@ -58,7 +61,7 @@ public final class KeyFiles {
             String text = new String(file.content, StandardCharsets.UTF_8).replace("\uFEFF", "");
             if (PrivateKeyFile.recognizes(text)) {
                 privateKeys.add(Map.entry(file.name, new PrivateKeyFile(file.name, text).read()));
-            } else {
+            } else if (!text.startsWith(BIND_STATE)) {
                 keys.addAll(readRecords(apex, file));
             }
         }

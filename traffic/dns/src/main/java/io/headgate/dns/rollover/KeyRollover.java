@@ -89,6 +89,8 @@ public final class KeyRollover {
             if (!draft.enabled && draft.phase() == KeyPhase.UNSIGNED) {
                 draft.sign(now, generator);
             }
+        } else if (draft.settings.equals(RolloverSettings.UNSERVED)) {
+            draft.settings = RolloverSettings.DEFAULT;
         }
         draft.enabled = configured != null;
         draft.keys.replaceAll(key -> key.createdEpochSecond() > now + MAX_SKEW_SECONDS ? key.createdAt(now) : key);

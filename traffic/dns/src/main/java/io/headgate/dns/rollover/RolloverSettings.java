@@ -26,6 +26,10 @@ public record RolloverSettings(
     public static final RolloverSettings DEFAULT = new RolloverSettings(
             Duration.ofDays(365).toSeconds(), 3_600, Duration.ofDays(7).toSeconds(), true, List.of(), List.of(), 53);
 
+    /** For keys that precede their zone, until its first step. Later waits would have to outlast a longer TTL. */
+    public static final RolloverSettings UNSERVED = new RolloverSettings(
+            DEFAULT.lifetimeSeconds, 1, DEFAULT.nodeAbsenceSeconds, true, List.of(), List.of(), DEFAULT.port);
+
     public RolloverSettings {
         parentServers = List.copyOf(parentServers);
         nameServers = List.copyOf(nameServers);

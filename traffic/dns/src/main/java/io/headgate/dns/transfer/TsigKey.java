@@ -16,16 +16,16 @@ public record TsigKey(DnsName name, TsigAlgorithm algorithm, OctetString secret)
     }
 
     /**
-     * Returns the key with a secret in base64, as name servers print it. Surrounding white space is ignored.
+     * Returns the key with a secret in base64, as name servers print it. OpenSSL wraps a long one.
      *
      * @throws IllegalArgumentException if the secret is invalid; the message does not quote it
      */
     public static TsigKey ofBase64(DnsName name, TsigAlgorithm algorithm, String secret) {
         byte[] octets;
         try {
-            octets = Base64.getDecoder().decode(secret.strip());
+            octets = Base64.getDecoder().decode(secret.strip().replaceAll("\\r?\\n", ""));
         } catch (IllegalArgumentException _) {
-            throw new IllegalArgumentException("the TSIG secret is not one line of base64");
+            throw new IllegalArgumentException("the TSIG secret is not base64");
         }
         return new TsigKey(name, algorithm, OctetString.of(octets));
     }

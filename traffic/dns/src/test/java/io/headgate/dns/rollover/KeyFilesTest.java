@@ -61,6 +61,19 @@ class KeyFilesTest {
         }
     }
 
+    @Test
+    @Tag("slow")
+    void allFilesOfBindsKeyPolicyCanBeGiven(@TempDir Path directory) throws Exception {
+        Counterparts.require("dnssec-keygen");
+        String name = run(directory, "dnssec-keygen -q -k default example.com");
+        List<Source> files = new ArrayList<>();
+        for (String suffix : List.of(".key", ".private", ".state")) {
+            files.add(file(directory.resolve(name + suffix)));
+        }
+
+        assertThat(KeyFiles.parse(APEX, files)).singleElement().matches(key -> key.privateKey() != null);
+    }
+
     @Tag("slow")
     @ParameterizedTest
     @ValueSource(ints = {8, 10, 13, 14, 15})

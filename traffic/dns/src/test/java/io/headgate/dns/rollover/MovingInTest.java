@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** In each test, signing is enabled before the import. The previous provider has the KSK 1501 and the ZSK 1502. */
+/** Signing is usually enabled before the import. The previous provider has the KSK 1501 and the ZSK 1502. */
 class MovingInTest {
     private final RolloverScript zone = new RolloverScript();
 
@@ -42,6 +42,23 @@ class MovingInTest {
 
     private static ImportedKey publicHalf(SigningKey key) {
         return new ImportedKey(key.key(), null);
+    }
+
+    @Test
+    void keysThatPrecedeTheirZoneWaitOnlyForItsTtl() throws KeyRequestException {
+        KeyRing imported = KeyRequests.importKeys(
+                null, APEX, RolloverSettings.UNSERVED, List.of(pair(ksk), pair(zsk)), EPOCH_SECOND, zone.generator);
+        zone.ring = imported;
+        zone.ds = Set.of(ksk.key());
+        zone.step();
+        RolloverStatus status = zone.after(zone.remaining(zone.after(12)));
+        assertThat(zone.phase()).isEqualTo(KeyPhase.PUBLISHING);
+        assertThat(zone.remaining(status)).isEqualTo(111);
+
+        zone.ring = imported;
+        zone.settings = null;
+        zone.step();
+        assertThat(zone.ring.state().settings()).isEqualTo(RolloverSettings.DEFAULT);
     }
 
     @Test
