@@ -73,6 +73,20 @@ final class EndpointFailoverTest {
     }
 
     @Test
+    void aPrimaryThatIsDownAtTheStartMakesWayAfterOneCheck() throws Exception {
+        isUp.set(false);
+        try (var backup = StubEndpoint.tcp(StubEndpoint.saying("backup"))) {
+            proxy.serve(
+                    "http",
+                    "when-all-down: refuse, health: { http: /, interval: 1h }, endpoints: ['%s', %s]"
+                            .formatted(checked.address, backup(backup)));
+            proxy.awaitHealth(UNHEALTHY, HEALTHY);
+
+            assertThat(proxy.get("/")).endsWith("backup");
+        }
+    }
+
+    @Test
     void aRequestIsRetriedOnABackupWithoutHealthChecks() throws Exception {
         try (var backup = StubEndpoint.tcp(StubEndpoint.saying("backup"))) {
             proxy.serve(

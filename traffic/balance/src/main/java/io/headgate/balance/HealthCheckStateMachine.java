@@ -29,6 +29,7 @@ public final class HealthCheckStateMachine {
     private static final long NO_PROBE = 0;
 
     private final HealthPolicy policy;
+    private final boolean keepsBackupsWaiting;
     private EndpointHealth health;
     private boolean started;
 
@@ -88,12 +89,18 @@ public final class HealthCheckStateMachine {
         record Changed(EndpointHealth from, EndpointHealth to, String why) implements Effect {}
     }
 
+    public HealthCheckStateMachine(HealthPolicy policy, EndpointHealth initial) {
+        this(policy, initial, /* keepsBackupsWaiting= */ false);
+    }
+
     /**
      * A machine that has not started.
      *
      * @param initial {@link EndpointHealth#PENDING} for a new endpoint; the last verdict if only the policy is new
+     * @param keepsBackupsWaiting whether backups stay idle while the endpoint is pending, which one failure then ends
      */
-    public HealthCheckStateMachine(HealthPolicy policy, EndpointHealth initial) {
+    public HealthCheckStateMachine(HealthPolicy policy, EndpointHealth initial, boolean keepsBackupsWaiting) {
+        this.keepsBackupsWaiting = keepsBackupsWaiting;
         this.policy = policy;
         this.health = initial;
         this.everPassed = initial != EndpointHealth.PENDING;
@@ -181,7 +188,9 @@ public final class HealthCheckStateMachine {
     private void failed(String why, List<Effect> effects) {
         switch (health) {
             case PENDING, HEALTHY -> {
-                if (++contrary == policy.unhealthy()) {
+                if (health == EndpointHealth.PENDING && keepsBackupsWaiting) {
+                    change(EndpointHealth.UNHEALTHY, "first probe failed: " + why, effects);
+                } else if (++contrary == policy.unhealthy()) {
                     change(
                             EndpointHealth.UNHEALTHY,
                             policy.unhealthy() + " probes in a row failed, last error: " + why,

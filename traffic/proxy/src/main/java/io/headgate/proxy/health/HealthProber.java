@@ -2,6 +2,7 @@ package io.headgate.proxy.health;
 
 import io.headgate.balance.EjectionPolicy;
 import io.headgate.balance.EndpointHealth;
+import io.headgate.balance.EndpointSpec;
 import io.headgate.balance.HealthCheckStateMachine;
 import io.headgate.balance.HealthCheckStateMachine.Effect;
 import io.headgate.balance.HealthCheckStateMachine.Input;
@@ -171,11 +172,14 @@ public final class HealthProber implements AutoCloseable {
         sharedChecks.clear();
         long nowNanos = System.nanoTime();
         int fresh = 0;
+        Set<String> checkedPools =
+                old.keySet().stream().map(HealthPeers.Endpoint::pool).collect(Collectors.toSet());
         for (Pool pool : snapshot.pools()) {
             Pool.HealthCheck health = pool.health();
             if (health == null) {
                 continue;
             }
+            Set<String> beforeBackups = checkedPools.contains(pool.name()) ? Set.of() : endpointsWithBackups(pool);
             for (Pool.Endpoint endpoint : pool.endpoints()) {
                 HealthPeers.Endpoint key = new HealthPeers.Endpoint(pool.name(), endpoint.id());
                 Check check = old.remove(key);
@@ -192,7 +196,9 @@ public final class HealthProber implements AutoCloseable {
                     if (check != null) {
                         check.stop();
                     }
-                    check = new Check(key, sharedKey, pool, endpoint, health, before, isOwn);
+                    var machine =
+                            new HealthCheckStateMachine(health.policy(), before, beforeBackups.contains(endpoint.id()));
+                    check = new Check(key, sharedKey, pool, endpoint, health, machine, isOwn);
                     fresh++;
                 }
                 checks.put(key, check);
@@ -213,6 +219,16 @@ public final class HealthProber implements AutoCloseable {
             check.startOnce(spreadNanos, nowNanos);
         }
         releaseWaiters();
+    }
+
+    /** Returns the ids of the endpoints below the pool's highest backup level. */
+    private static Set<String> endpointsWithBackups(Pool pool) {
+        List<EndpointSpec> specs = pool.plan().endpoints();
+        int highest = specs.stream().mapToInt(EndpointSpec::backupLevel).max().orElse(0);
+        return specs.stream()
+                .filter(spec -> spec.backupLevel() < highest)
+                .map(EndpointSpec::id)
+                .collect(Collectors.toSet());
     }
 
     /**
@@ -284,15 +300,15 @@ public final class HealthProber implements AutoCloseable {
                 Pool pool,
                 Pool.Endpoint endpoint,
                 Pool.HealthCheck config,
-                EndpointHealth known,
+                HealthCheckStateMachine machine,
                 boolean isOwn) {
             this.key = key;
             this.sharedKey = sharedKey;
             this.pool = pool;
             this.endpoint = endpoint;
             this.config = config;
-            machine = new HealthCheckStateMachine(config.policy(), known);
-            status = known;
+            this.machine = machine;
+            status = machine.health();
             this.isOwn = isOwn;
         }
 
