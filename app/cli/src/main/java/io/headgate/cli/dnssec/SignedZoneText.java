@@ -42,7 +42,8 @@ public final class SignedZoneText {
         }
         row.texts("ds").forEach(ds -> ds(text, row.text("zone"), ds));
         row.texts("dnskeys").forEach(key -> dnskey(text, row.text("zone"), key));
-        return text + "\nNext step: " + (row.has("nextStep") ? row.text("nextStep") : "none.") + "\n";
+        String otherwise = row.has("checked") ? "none." : "not known yet; see headgate dnssec status.";
+        return text + "\nNext step: " + (row.has("nextStep") ? row.text("nextStep") : otherwise) + "\n";
     }
 
     private static void ds(StringBuilder text, String zone, String data) {

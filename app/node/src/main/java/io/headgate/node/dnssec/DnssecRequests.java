@@ -167,8 +167,9 @@ record DnssecRequests(DnssecComponent component, @Nullable SharedConfigSource sh
                 Held held = service.rings().held(apex);
                 KeyRing next = edit.apply(held.ring());
                 if (service.store(apex, held, next)) {
-                    awaitStatus(service, apex, next);
-                    return service.row(apex);
+                    return awaitStatus(service, apex, next)
+                            ? service.row(apex)
+                            : SignedZoneRows.of(apex, service.served(apex).orElse(null), next, /* last= */ null);
                 }
             }
             throw new Refused(409, "the keys of " + apex.withoutDot() + " keep changing. Try again.", List.of());
@@ -179,19 +180,21 @@ record DnssecRequests(DnssecComponent component, @Nullable SharedConfigSource sh
         }
     }
 
-    private static void awaitStatus(DnssecService service, DnsName apex, KeyRing stored) {
+    /** Returns false if the status still describes the keys before the change, as while a server is silent. */
+    private static boolean awaitStatus(DnssecService service, DnsName apex, KeyRing stored) {
         long deadlineNanos = System.nanoTime() + STATUS_TIMEOUT.toNanos();
         try {
             while (service.served(apex).isPresent() && deadlineNanos - System.nanoTime() > 0) {
                 Progress progress = service.rings().progress(apex);
                 if (progress != null && progress.revision() >= stored.state().revision()) {
-                    return;
+                    return true;
                 }
                 Thread.sleep(STATUS_POLL_INTERVAL);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
+        return false;
     }
 
     private static DnsName zone(Request request) {

@@ -50,7 +50,10 @@ final class SignedZoneRows {
 
     private static Advice unchecked(KeyState state, @Nullable ServedZone zone) {
         if (zone != null) {
-            return idle("The parent and the name servers have not been checked since the keys changed.", List.of());
+            return idle(
+                    (state.rollRequested() ? "A rollover is requested. " : "")
+                            + "The parent and the name servers have not been checked since the last change.",
+                    List.of());
         }
         return new Advice(
                 "nothing",

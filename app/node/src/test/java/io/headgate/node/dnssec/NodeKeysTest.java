@@ -122,6 +122,13 @@ class NodeKeysTest {
     }
 
     @Test
+    void aRequestedRolloverShowsBeforeTheNextCheck() throws Exception {
+        SignedZoneRow row = SignedZoneRows.of(APEX, zones("true").get(APEX), KeyRequests.roll(first), /* last= */ null);
+
+        assertThat(row.advice().summary()).startsWith("A rollover is requested.");
+    }
+
+    @Test
     void olderOrDeletedKeysDoNotReplaceThoseInUse() {
         try (var storage = withoutStore()) {
             var rings = new ZoneKeyRings(storage, () -> {});

@@ -104,7 +104,7 @@ public final class TransferResponder {
         if (!zone.policy.admits(request.client, tsig == null ? null : tsig.key())) {
             String reason = tsig == null
                     ? "its address is not allowed without a TSIG key"
-                    : "its address is not allowed with the TSIG key " + tsig.key();
+                    : "no entry of the zone allows its address with that secret of the TSIG key " + tsig.key();
             return new Reply.Message(
                     writer.empty(ResponseWriter.REFUSED, nowSeconds),
                     QueryOutcome.REFUSED,
