@@ -14,8 +14,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TransferConfigTest {
     private static final String SECRET = "c2VjcmV0IG9mIGEgdGVzdCwgb2YgMzIgb2N0ZXRzISE=";
@@ -69,6 +72,31 @@ class TransferConfigTest {
                         "only a lower bound",
                         "anybody in 0.0.0.0/0",
                         "without notify");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        kid | DS: '1 13 2 0a1b'                                  | has 4 hexadecimal digits (expected: 64 for type 2)
+        '@' | DS: '1 13 9 0a1b'                                  | belongs in its parent zone
+        fp  | SSHFP: '4 1 0a1b'                                  | has 4 hexadecimal digits (expected: 40 for type 1)
+        sip | NAPTR: '1 1 "u" "E2U+sip" "sip:a@b" .'             | the regular expression is invalid
+        sip | NAPTR: '1 1 "u" "E2U+sip" "!^(.*$!sip:a@b!" .'     | the regular expression is invalid
+        sip | NAPTR: '1 1 "u" "E2U+sip" "!^.*$!sip:\\\\1@b!" .'  | the regular expression is invalid
+        sip | NAPTR: '1 1 "u" "E2U+sip" "!^[(](.*)!a:\\\\1!i" .' |
+        sip | NAPTR: '1 1 "s" "SIP+D2U" "" _sip._udp.b.test.'    |
+        fp  | SSHFP: '4 9 0a1b'                                  |
+        kid | DS: '1 13 1 00112233445566778899aabbccddeeff00112233' |
+        """)
+    void aRecordThatSecondariesRejectIsAnErrorOnlyWithTransfers(String name, String record, @Nullable String error)
+            throws IOException {
+        String records = "records: { %s: { %s } }".formatted(name, record);
+        assertThat(read("[east]", records)).isInstanceOf(ConfigResult.Valid.class);
+
+        ConfigResult result = read("[east]", records + ", transfers: { a: { allow: [192.0.2.7] } }");
+        assertThat(result).isInstanceOf(error == null ? ConfigResult.Valid.class : ConfigResult.Invalid.class);
+        if (error != null) {
+            assertThat(messages(result)).singleElement().asString().contains("example.com", error);
+        }
     }
 
     @Test

@@ -121,7 +121,7 @@ final class SecondaryServer implements AutoCloseable {
                 };
                 controls { };
                 key transfer { algorithm hmac-sha256; secret "%3$s"; };
-                zone "example.com" { type secondary; primaries { %4$s}; };
+                zone "example.com" { type secondary; primaries { %4$s}; try-tcp-refresh no; };
                 """;
         };
     }

@@ -16,6 +16,7 @@ import io.headgate.configuration.zone.TransferReader;
 import io.headgate.configuration.zone.ZoneNameReader;
 import io.headgate.configuration.zone.ZoneWarnings;
 import io.headgate.dns.steering.SteeredHost;
+import io.headgate.dns.transfer.TransferCheck;
 import io.headgate.dns.transfer.TransferPolicy;
 import io.headgate.dns.wire.DnsName;
 import io.headgate.dns.wire.RecordData;
@@ -121,6 +122,11 @@ final class ZoneConfigReader {
             return null;
         }
         Zone zone = compiled.zone().with(hosts);
+        if (secondaries != null) {
+            TransferCheck.problems(zone)
+                    .forEach(
+                            problem -> secondaries.error(Kind.VALUE, problem + ". Secondaries would reject the zone."));
+        }
         if (file != null) {
             ZoneFileLoader.warn(file, compiled.warnings());
         }
