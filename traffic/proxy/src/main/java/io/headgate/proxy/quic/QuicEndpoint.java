@@ -18,6 +18,8 @@ import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +50,9 @@ final class QuicEndpoint implements ListenSocket {
     private final PacketRelay relay;
     private final QuicAcceptor acceptor;
     private final IntObjectMap<QuicConnection> connections = new IntObjectHashMap<>();
+    private final Queue<Runnable> posted = new ConcurrentLinkedQueue<>();
+
+    /** Rises after a packet is added to {@link #posted}. While it is above 0, {@link #readPosted} is scheduled. */
     private final AtomicInteger postedPackets = new AtomicInteger();
 
     /** The connections that hold back their output until {@link #flush}. */
@@ -236,17 +241,39 @@ final class QuicEndpoint implements ListenSocket {
 
     /** Hands a packet to this endpoint from another loop. */
     private void post(InetSocketAddress from, InetAddress local, byte[] packet) {
-        if (postedPackets.incrementAndGet() > MAX_POSTED_PACKETS) {
-            postedPackets.decrementAndGet();
-            return;
+        if (postedPackets.get() < MAX_POSTED_PACKETS) {
+            posted.add(() -> passed(from, local, Unpooled.wrappedBuffer(packet)));
+            if (postedPackets.getAndIncrement() == 0) {
+                readPostedSoon();
+            }
         }
+    }
+
+    private void readPostedSoon() {
         try {
-            worker.loop().execute(() -> {
-                postedPackets.decrementAndGet();
-                passed(from, local, Unpooled.wrappedBuffer(packet));
-            });
+            worker.loop().execute(this::readPosted);
         } catch (RejectedExecutionException _) {
             // The proxy is closing.
+        }
+    }
+
+    /**
+     * Reads the endpoint's own sockets first. A copy of a packet from another address would otherwise overtake its
+     * original there, and look like a migration.
+     */
+    private void readPosted() {
+        int count = postedPackets.get();
+        try {
+            if (!isClosed) {
+                sockets.forEach(QuicSocket::read);
+            }
+        } finally {
+            for (int i = 0; i < count; i++) {
+                posted.remove().run();
+            }
+            if (postedPackets.addAndGet(-count) > 0) {
+                readPostedSoon();
+            }
         }
     }
 

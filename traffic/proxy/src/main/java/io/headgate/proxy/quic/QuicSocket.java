@@ -77,6 +77,11 @@ final class QuicSocket implements EpollIoHandle {
 
     @Override
     public void handle(IoRegistration from, IoEvent event) {
+        read();
+    }
+
+    /** Passes the waiting datagrams to the receiver, which must not be on the stack. */
+    void read() {
         ByteBuf payloads = worker.datagramBuffer(UdpSockets.BATCH_BYTES);
         int count = UdpMessageBatch.SIZE;
         for (int batch = 0; isReading && batch < BATCHES_PER_ITERATION && count == UdpMessageBatch.SIZE; batch++) {

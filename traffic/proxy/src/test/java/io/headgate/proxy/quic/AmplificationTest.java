@@ -30,8 +30,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class AmplificationTest {
     private static final int BODY_BYTES = 1 << 20;
 
+    /** The bystander's packets usually reach another worker than the client's. */
     @AutoClose
-    private final RunningProxy proxy = new RunningProxy(1);
+    private final RunningProxy proxy = new RunningProxy(4);
 
     @AutoClose
     private final DatagramChannel inside = open();
