@@ -62,8 +62,8 @@ final class RolloverWarnings {
         } else if (!unknown.isEmpty()) {
             warn(
                     Kind.UNKNOWN_DS,
-                    "The parent has a DS record for " + keys(unknown) + ", which the zone does not have. A rollover"
-                            + " finishes only after that record is removed.");
+                    "The parent has a DS record for " + keys(unknown) + " whose digest matches no key of the zone."
+                            + " A rollover finishes only after that record is removed.");
         }
         boolean offered = state.phase() == KeyPhase.ACTIVE && !state.unsigning();
         if (offered
