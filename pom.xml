@@ -349,7 +349,7 @@
         <configuration>
           <!-- Netty and its natives ask for these; tests run as the product runs. -->
           <forkCount>${tests.at-a-time}</forkCount>
-          <argLine>@{argLine} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Xshare:auto -XX:TieredStopAtLevel=${tests.compiler}</argLine>
+          <argLine>@{argLine} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Djdk.httpclient.allowRestrictedHeaders=host -Xshare:auto -XX:TieredStopAtLevel=${tests.compiler}</argLine>
           <environmentVariables><PATH>${tests.path}</PATH></environmentVariables>
           <trimStackTrace>false</trimStackTrace>
           <!-- A test that waits for ever fails, and shows where all threads are, instead of holding up the others. -->

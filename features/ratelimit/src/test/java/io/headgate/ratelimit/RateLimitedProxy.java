@@ -45,10 +45,6 @@ final class RateLimitedProxy implements AutoCloseable {
                     "../../control/configuration/src/test/resources/io/headgate/configuration/shop-with-key.pem")
             .toAbsolutePath();
 
-    static {
-        System.setProperty("jdk.httpclient.allowRestrictedHeaders", "host");
-    }
-
     private final HttpClient.Version version;
     private final StubBackend endpoint;
     /** Requests that the endpoint works on, and those that it may answer. */

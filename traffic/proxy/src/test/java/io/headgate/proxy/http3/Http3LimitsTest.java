@@ -188,12 +188,17 @@ final class Http3LimitsTest extends Http3TestBase {
                 flood("unknown frames", inRequests(frame(UNKNOWN))),
                 flood("unknown frames on the control stream", onControlStream(frame(UNKNOWN))),
                 flood("MAX_PUSH_ID", onControlStream(frame(MAX_PUSH_ID, new byte[1]))),
-                flood("unidirectional streams", client -> client.sendUnidirectional(new byte[] {RESERVED})));
+                flood(
+                        "unidirectional streams",
+                        client -> await(
+                                "credit for a stream",
+                                () -> client.sendUnidirectional(new byte[] {RESERVED}) || !client.isOpen())));
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("floods")
     void aFloodClosesTheConnection(String name, Consumer<RawHttp3Connection> round) throws IOException {
+        configuration.listenerTimeouts(LONG, LONG, LONG);
         RawHttp3Connection client = connect();
         for (int i = 0; i < FLOOD_ROUNDS && client.isOpen(); i++) {
             round.accept(client);
