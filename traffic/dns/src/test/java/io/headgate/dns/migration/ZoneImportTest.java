@@ -29,6 +29,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -111,7 +112,11 @@ class ZoneImportTest {
 
     @HegelTest(testCases = 25)
     void aGeneratedZoneIsImportedAsDnsjavaTransfersIt(TestCase tc) throws Exception {
-        String text = HEAD + String.join("\n", TestZones.drawLines(tc));
+        // BIND does not load a primary zone that contains one of its name servers without an address.
+        String text = HEAD
+                + TestZones.drawLines(tc).stream()
+                        .filter(line -> !line.matches("(?i)example\\.test\\. \\d+ NS .*example\\.test\\."))
+                        .collect(Collectors.joining("\n"));
         tc.note(text);
         for (Software software : Software.values()) {
             try (var old = serve(software, Access.LOOPBACK, text)) {
