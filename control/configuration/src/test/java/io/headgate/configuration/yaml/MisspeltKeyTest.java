@@ -57,6 +57,7 @@ final class MisspeltKeyTest {
             "attributes",
             "zones",
             "records",
+            "transfers",
             "types",
             "ttl",
             "variables",
