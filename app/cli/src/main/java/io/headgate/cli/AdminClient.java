@@ -125,6 +125,43 @@ public final class AdminClient {
         }
     }
 
+    /** One request. */
+    @FunctionalInterface
+    public interface Call {
+        Reply send(AdminClient client) throws IOException;
+    }
+
+    /**
+     * Sends a request, and returns the JSON body of its 200 response.
+     *
+     * @throws IOException for any other outcome, with a message that is complete for the operator
+     */
+    public <T> T call(Call call, Class<T> type) throws IOException {
+        Reply reply;
+        try {
+            reply = call.send(this);
+        } catch (IOException e) {
+            throw new IOException(describe(e), e);
+        }
+        if (reply.status() == 200) {
+            return read(reply, type);
+        }
+        String error = read(reply, AdminServer.Refusal.class).error();
+        if (reply.status() == 401 || reply.status() == 403) {
+            error += ". Create a token with headgate token NAME --role admin, add it to admin.tokens, and pass"
+                    + " --token-file.";
+        }
+        throw new IOException(address() + ": " + error);
+    }
+
+    private <T> T read(Reply reply, Class<T> type) throws IOException {
+        return switch (Attempt.at(() -> Json.read(reply.body(), type))) {
+            case Attempt.Made<T>(var value) -> value;
+            case Attempt.Failed<T>(var why) ->
+                throw new IOException(address() + ": the response is not from a Headgate node: " + why);
+        };
+    }
+
     /**
      * Sends a GET request for {@code path} and returns the response, whatever its status.
      *

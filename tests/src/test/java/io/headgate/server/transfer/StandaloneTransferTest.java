@@ -95,7 +95,7 @@ class StandaloneTransferTest {
     }
 
     @Test
-    void theSerialStartsAboveTheZonesOwnAndRisesOnlyWithAChange() throws Exception {
+    void theSerialSurvivesARestartAndRisesOnlyWithAChange() throws Exception {
         configure("192.0.2.25", "");
         long own;
         try (var _ = start()) {
@@ -105,7 +105,6 @@ class StandaloneTransferTest {
         long first;
         try (var _ = start()) {
             first = awaitTransfer("192.0.2.25");
-            assertThat(Serials.isAfter(first, own)).isTrue();
         }
         try (var _ = start()) {
             assertThat(awaitTransfer("192.0.2.25")).isEqualTo(first);

@@ -2,11 +2,8 @@ package io.headgate.cli.dnssec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.headgate.admin.AdminServer;
-import io.headgate.base.Attempt;
 import io.headgate.base.Json;
 import io.headgate.cli.AdminClient;
-import io.headgate.cli.AdminClient.Reply;
 import io.headgate.node.dnssec.DnssecApi;
 import io.headgate.node.dnssec.SignedZoneRow;
 import io.headgate.telemetry.RowCells;
@@ -22,11 +19,6 @@ import org.jspecify.annotations.Nullable;
 record DnssecClient(AdminClient admin) {
     /** A change may wait for the store, and then for the leader's check. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
-    @FunctionalInterface
-    private interface Call {
-        Reply send(AdminClient client) throws IOException;
-    }
 
     /** Returns all signed zones, or the given one. */
     List<RowCells> list(@Nullable String zone) throws IOException {
@@ -51,7 +43,7 @@ record DnssecClient(AdminClient admin) {
         return change(client -> client.post(DnssecApi.IMPORT + query(zone), Json.line(upload)));
     }
 
-    private RowCells change(Call call) throws IOException {
+    private RowCells change(AdminClient.Call call) throws IOException {
         return RowCells.of(SignedZoneRow.RELATION, send(call, Map.class));
     }
 
@@ -59,29 +51,7 @@ record DnssecClient(AdminClient admin) {
         return "?zone=" + URLEncoder.encode(zone, UTF_8);
     }
 
-    private <T> T send(Call call, Class<T> type) throws IOException {
-        Reply reply;
-        try {
-            reply = call.send(admin.withTimeout(TIMEOUT));
-        } catch (IOException e) {
-            throw new IOException(admin.describe(e), e);
-        }
-        if (reply.status() == 200) {
-            return read(reply, type);
-        }
-        String error = read(reply, AdminServer.Refusal.class).error();
-        if (reply.status() == 401 || reply.status() == 403) {
-            error += ". Create a token with headgate token NAME --role admin, add it to admin.tokens, and pass"
-                    + " --token-file.";
-        }
-        throw new IOException(admin.address() + ": " + error);
-    }
-
-    private <T> T read(Reply reply, Class<T> type) throws IOException {
-        return switch (Attempt.at(() -> Json.read(reply.body(), type))) {
-            case Attempt.Made<T>(var value) -> value;
-            case Attempt.Failed<T>(var why) ->
-                throw new IOException(admin.address() + ": the response is not from a Headgate node: " + why);
-        };
+    private <T> T send(AdminClient.Call call, Class<T> type) throws IOException {
+        return admin.withTimeout(TIMEOUT).call(call, type);
     }
 }

@@ -40,11 +40,13 @@ public record SerialAssignment(long serial, ContentOffer content, long tick, lon
 
     /**
      * Returns a zone's first assignment. Its serial is the time, plus as many times 2^30 as it needs to be greater than
-     * the zone's own. The same zone thus continues with a greater serial after all state is lost.
+     * a written serial. The zone thus continues with a greater serial after all state is lost. A computed serial does
+     * not count: it changes with the records, and no secondary has had it.
      */
     static SerialAssignment first(ContentOffer content, String node, long nowSeconds) {
         long serial = Serials.wrap(nowSeconds);
-        while (serial == content.ownSerial() || Serials.wrap(serial - content.ownSerial()) > MAX_FIRST_STEP) {
+        while (content.isSerialWritten()
+                && (serial == content.ownSerial() || Serials.wrap(serial - content.ownSerial()) > MAX_FIRST_STEP)) {
             serial = Serials.wrap(serial + (1L << 30));
         }
         return new SerialAssignment(serial, content, nowSeconds, nowSeconds, node);

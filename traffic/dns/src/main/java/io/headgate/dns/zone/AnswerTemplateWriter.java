@@ -44,10 +44,10 @@ public final class AnswerTemplateWriter {
     /** The most octets of a template, so that a message over TCP always has room for it. */
     static final int MAX_OCTETS = 60_000;
 
-    /** Where a record's data begins when its owner is a pointer. */
+    /** The offset of the data in a record whose owner is a pointer. */
     public static final int DATA_OFFSET = 12;
 
-    /** Where its TTL begins. */
+    /** The offset of the TTL in such a record. */
     public static final int TTL_OFFSET = 6;
 
     private static final int CLASS_IN = 1;

@@ -391,14 +391,14 @@ final class ZoneFileParser {
     /** @param more records of the zone that are of no file */
     Outcome end(List<ResourceRecord> more, List<SteeredHost> hosts, List<ResourceRecord> defaults) {
         if (!unsigned.isEmpty()) {
-            warnings.add(
-                    new Remark(
-                            apex,
-                            parts.getFirst().text().name(),
-                            1,
-                            1,
-                            "DNSSEC records ignored: " + unsigned
-                                    + ". If the parent has a DS record for this zone, run headgate dnssec import and set dnssec."));
+            warnings.add(new Remark(
+                    apex,
+                    parts.getFirst().text().name(),
+                    1,
+                    1,
+                    "DNSSEC records ignored: " + unsigned
+                            + ". If the parent has a DS record for this zone, run headgate dnssec import"
+                            + " and set dnssec."));
         }
         var compiler = new ZoneCompiler(apex, draft, hosts);
         more.forEach(compiler::add);

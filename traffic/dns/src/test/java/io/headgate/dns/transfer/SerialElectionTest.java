@@ -74,6 +74,15 @@ class SerialElectionTest {
     }
 
     @Test
+    void theSerialRisesAfterTheStateIsLostWhateverTheRecordsHashTo() {
+        var before = new ContentOffer("x", 2_000_000_000L, /* isSerialWritten= */ false, /* isSigned= */ false);
+
+        assertThat(SerialAssignment.first(offer("y"), "a", NOW + DAY)
+                        .supersedes(SerialAssignment.first(before, "a", NOW)))
+                .isTrue();
+    }
+
+    @Test
     void serialsAdvanceWithTheClockSoThatALostStateIsPassed() {
         SerialAssignment first = SerialAssignment.first(offer("x"), "a", NOW);
         SerialAssignment soon = first.next(offer("y"), "a", NOW + 10);
