@@ -5,6 +5,7 @@ import io.headgate.base.ErrorText;
 import io.headgate.handover.BindRetry;
 import io.headgate.handover.InheritedSockets;
 import io.headgate.proxy.http3.Http3Connection;
+import io.headgate.proxy.io.AcceptBatch;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.l4.Layer4Listeners;
 import io.headgate.proxy.l4.TcpAcceptor;
@@ -430,6 +431,9 @@ final class ListenSocketFactory {
                 .channelFactory(channels)
                 .option(ChannelOption.AUTO_READ, false)
                 .childHandler(new DownstreamChannelInitializer(this::workerOf, this::layer4, listener.name()));
+        if (transport == IoTransport.EPOLL) {
+            bootstrap.option(ChannelOption.RECVBUF_ALLOCATOR, new AcceptBatch());
+        }
         if (listener.socketFile() != null) {
             return bootstrap;
         }
