@@ -41,6 +41,9 @@ record MetricSamples<R>(Relation<R> relation, MetricDescriptor metric, List<Sour
 
     /** Gives the samples of these rows, and of the rows inside them: all of one metric before those of the next. */
     static <R> void give(Relation<R> relation, List<R> all, Sink sink) {
+        if (all.isEmpty()) {
+            return; // Most relations belong to features that a node does not use.
+        }
         List<R> rows = all.stream().filter(relation.isScraped()).toList();
         var texts = new @Nullable String[relation.samples().isEmpty() ? 0 : rows.size()];
         relation.samples().forEach(each -> each.write(sink, rows, texts));

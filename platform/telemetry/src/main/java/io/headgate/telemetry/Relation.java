@@ -26,6 +26,7 @@ public final class Relation<R> {
     private final SequencedMap<String, StatusColumn<R>> byName = new LinkedHashMap<>();
     private final List<StatusColumn<R>> inJson;
     private final List<MetricSamples<R>> samples;
+    private final boolean isMeasured;
 
     /** What tells one row from another: samples of its metrics have it, and so do the rows inside it. */
     public record Label<R>(String name, Function<R, String> of) {}
@@ -48,6 +49,17 @@ public final class Relation<R> {
         }
         inJson = this.columns.stream().filter(StatusColumn::isInJson).toList();
         samples = MetricSamples.of(this);
+        isMeasured = !samples.isEmpty() || containsMeasuredRelation(this.columns);
+    }
+
+    private static <R> boolean containsMeasuredRelation(List<StatusColumn<R>> columns) {
+        for (StatusColumn<R> column : columns) {
+            if ((column.value() instanceof ColumnValue.Part<R, ?> part && part.relation().isMeasured)
+                    || (column.value() instanceof ColumnValue.Rows<R, ?> rows && rows.relation().isMeasured)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -183,7 +195,7 @@ public final class Relation<R> {
 
     /** Whether this relation, or one inside it, has a metric. */
     boolean isMeasured() {
-        return !metrics().isEmpty();
+        return isMeasured;
     }
 
     Predicate<R> isScraped() {
