@@ -2,6 +2,12 @@ package io.headgate.release;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassFileVersion;
+import java.lang.classfile.ClassHierarchyResolver;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.ClassTransform;
+import java.lang.classfile.CodeTransform;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +67,8 @@ final class MergedJar {
                             && isWanted.test(name)
                             && !name.equals(SECURITY_PROVIDERS)
                             && !OF_ONE.matcher(name).matches()) {
-                        add(files, name, file.getInputStream(entry).readAllBytes(), jar.getKey());
+                        byte[] content = file.getInputStream(entry).readAllBytes();
+                        add(files, name, needsStackMaps(name) ? withStackMaps(content) : content, jar.getKey());
                     }
                 }
             }
@@ -72,6 +79,27 @@ final class MergedJar {
                 put(out, file.getKey(), file.getValue().toByteArray());
             }
         }
+    }
+
+    /** Picocli is compiled for Java 5. An AOT cache omits such classes, and every lambda that refers to one. */
+    private static boolean needsStackMaps(String name) {
+        return name.startsWith("picocli/") && name.endsWith(".class");
+    }
+
+    /** Converts a class file to the format of Java 7, the first that requires stack maps. Its code stays the same. */
+    private static byte[] withStackMaps(byte[] classFile) {
+        ClassFile format = ClassFile.of(
+                ClassFile.StackMapsOption.GENERATE_STACK_MAPS,
+                ClassFile.ClassHierarchyResolverOption.of(
+                        ClassHierarchyResolver.ofClassLoading(MergedJar.class.getClassLoader())));
+        ClassModel old = format.parse(classFile);
+        if (old.majorVersion() >= ClassFile.JAVA_7_VERSION) {
+            return classFile;
+        }
+        ClassTransform version = (builder, element) -> builder.with(
+                element instanceof ClassFileVersion ? ClassFileVersion.of(ClassFile.JAVA_7_VERSION, 0) : element);
+        return format.transformClass(
+                old, version.andThen(ClassTransform.transformingMethodBodies(CodeTransform.ACCEPT_ALL)));
     }
 
     /** By the version, a program knows itself. */

@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassHierarchyResolver;
+import java.lang.classfile.ClassModel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -16,6 +20,7 @@ import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 class MergedJarTest {
     private static final String MULTI_RELEASE = "Manifest-Version: 1.0\nMulti-Release: true\n";
@@ -35,6 +40,34 @@ class MergedJarTest {
             }
         }
         jars.put(name, jar);
+    }
+
+    @Test
+    void picocliGetsAClassFormatThatAnAotCacheAccepts() throws Exception {
+        jars.put(
+                "picocli.jar",
+                Path.of(CommandLine.class
+                        .getProtectionDomain()
+                        .getCodeSource()
+                        .getLocation()
+                        .toURI()));
+        Path merged = folder.resolve("merged.jar");
+        MergedJar.write(merged, jars, "1.2.3", _ -> true);
+
+        try (var jar = new JarFile(merged.toFile())) {
+            List<JarEntry> classes = jar.stream()
+                    .filter(entry -> entry.getName().endsWith(".class"))
+                    .toList();
+            assertThat(classes).isNotEmpty().allSatisfy(entry -> {
+                ClassModel model =
+                        ClassFile.of().parse(jar.getInputStream(entry).readAllBytes());
+                assertThat(model.majorVersion()).isGreaterThanOrEqualTo(ClassFile.JAVA_7_VERSION);
+                assertThat(ClassFile.of(ClassFile.ClassHierarchyResolverOption.of(
+                                        ClassHierarchyResolver.ofClassLoading(CommandLine.class.getClassLoader())))
+                                .verify(model))
+                        .isEmpty();
+            });
+        }
     }
 
     @Test
