@@ -50,6 +50,9 @@ public final class WarmUp {
         /** The compilers were still busy. Everything that they have compiled so far stays. */
         record TimedOut() implements Outcome {}
 
+        /** Other processes left it too little CPU. Only a {@link Pace#GENTLE} warm-up ends this way. */
+        record Starved() implements Outcome {}
+
         record Failed(String reason) implements Outcome {}
     }
 
@@ -94,6 +97,8 @@ public final class WarmUp {
     private Outcome work() throws IOException, GeneralSecurityException, InterruptedException {
         ThreadPriorities.lowerCompilers();
         ThreadPriorities.lowerCurrentThread();
+        long roundStartNanos = System.nanoTime();
+        var starvation = new StarvationDetector(WarmUp::cpuTime);
         try (var resources = new WarmUpResources()) {
             List<WarmUpTraffic> clients = clients(resources);
             var compilers = new JitCompilers();
@@ -107,11 +112,21 @@ public final class WarmUp {
                 if (progress.step(isCompiling)) {
                     return new Outcome.Finished();
                 }
+                Duration round = Duration.ofNanos(System.nanoTime() - roundStartNanos);
+                if (pace == Pace.GENTLE && starvation.step(isCompiling ? round.plus(PAUSE) : round)) {
+                    return new Outcome.Starved();
+                }
                 if (isCompiling || pace == Pace.GENTLE) {
                     Thread.sleep(PAUSE);
                 }
+                roundStartNanos = System.nanoTime();
             }
         }
+    }
+
+    /** Returns the wall-clock time where the CPU time is unknown, so that a warm-up never counts as starved there. */
+    private static Duration cpuTime() {
+        return ProcessHandle.current().info().totalCpuDuration().orElseGet(() -> Duration.ofNanos(System.nanoTime()));
     }
 
     private List<WarmUpTraffic> clients(WarmUpResources resources) throws IOException, GeneralSecurityException {

@@ -95,6 +95,7 @@ public final class WarmUpComponent implements NodeComponent {
                 switch (outcome) {
                     case WarmUp.Outcome.Finished _ -> WarmUpRow.FINISHED;
                     case WarmUp.Outcome.TimedOut _ -> WarmUpRow.TIMED_OUT;
+                    case WarmUp.Outcome.Starved _ -> WarmUpRow.STARVED;
                     case WarmUp.Outcome.Failed _ -> WarmUpRow.FAILED;
                 });
         status = () -> last;
@@ -106,6 +107,8 @@ public final class WarmUpComponent implements NodeComponent {
         String message = switch (outcome) {
             case WarmUp.Outcome.Finished _ -> "finished " + after;
             case WarmUp.Outcome.TimedOut _ -> "timed out " + after + "; the rest is compiled while serving";
+            case WarmUp.Outcome.Starved _ ->
+                "ended early " + after + ", because the machine is busy; the rest is compiled while serving";
             case WarmUp.Outcome.Failed(var reason) -> "failed " + after + "; continuing without it: " + reason;
         };
         SequencedMap<String, Object> fields = new LinkedHashMap<>();

@@ -14,6 +14,7 @@ public record WarmUpRow(String state, double seconds, long requests, List<String
     static final String RUNNING = "running";
     static final String FINISHED = "finished";
     static final String TIMED_OUT = "timed-out";
+    static final String STARVED = "starved";
     static final String FAILED = "failed";
 
     public static final Relation<WarmUpRow> RELATION = Relation.<WarmUpRow>of("warmUp")
@@ -21,7 +22,7 @@ public record WarmUpRow(String state, double seconds, long requests, List<String
                     word(
                             "state",
                             "State of the warm-up.",
-                            List.of(RUNNING, FINISHED, TIMED_OUT, FAILED),
+                            List.of(RUNNING, FINISHED, TIMED_OUT, STARVED, FAILED),
                             WarmUpRow::state),
                     StatusColumn.seconds(
                             "seconds",
