@@ -70,7 +70,7 @@ public final class PackageCommand implements Callable<Integer> {
     @Option(
             names = "--training",
             paramLabel = "SECONDS",
-            description = "Load for training each of the two AOT caches; 0 ships none (default: ${DEFAULT-VALUE}).")
+            description = "Load for training each AOT cache; 0 ships none (default: ${DEFAULT-VALUE}).")
     private int trainingSeconds = 60;
 
     /** Runs on the class path of a built Headgate, with its checkout in the property {@code headgate.root}. */
@@ -160,7 +160,7 @@ public final class PackageCommand implements Callable<Integer> {
             return new PackageTree();
         }
         PrintWriter err = spec.commandLine().getErr();
-        err.println("headgate: training two AOT caches, with up to " + trainingSeconds + " s of load each");
+        err.println("headgate: training the AOT caches, with up to " + trainingSeconds + " s of load each");
         return AotCaches.train(release, complete, trainingSeconds, err::println);
     }
 

@@ -32,7 +32,7 @@ final class AotCachesTest {
 
         PackageTree caches = AotCaches.train(release, installation, /* seconds= */ 1, warnings::add);
 
-        assertThat(caches.entries()).containsKey("lib/aot/store.aot").doesNotContainKey("lib/aot/headgate.aot");
+        assertThat(caches.entries()).containsKey("lib/aot/store.aot").doesNotContainKey("lib/aot/proxy.aot");
         assertThat(warnings).singleElement().asString().contains("warning: a training run failed");
     }
 }

@@ -59,10 +59,8 @@ final class ImageTest {
                     .lines()
                     .takeWhile(line -> !line.contains("ready:"))
                     .filter(line -> line.contains("io.headgate.") && line.contains(" source: "))
-                    // The JVM caches neither the classes of type switches nor those that extend picocli's old ones.
-                    .filter(line -> !line.matches(".*([$][$]TypeSwitch|UsageError|GroupedHelp|DurationConverter).*"))
-                    .filter(line ->
-                            !line.matches(".*[.](process|admin|member|component|node|cli|server)[.].*[$][$]Lambda.*"))
+                    // The JVM does not cache the classes of type switches.
+                    .filter(line -> !line.contains("$$TypeSwitch"))
                     .toList();
             assertThat(ours)
                     .as("a start takes all that it needs from the AOT cache")

@@ -44,12 +44,11 @@ final class LauncherTest {
                 .contains("built in");
         assertThat(output).isDirectoryNotContaining("glob:**.aot");
         run("./headgate", "--make-cache").ok();
-        assertThat(output.resolve("headgate.aot"))
-                .as("the AOT cache; the training run printed:%n%s", Files.readString(output.resolve("train.log")))
-                .isNotEmptyFile();
-        assertThat(output.resolve("store.aot"))
-                .as("the store's AOT cache:%n%s", Files.readString(output.resolve("train-store.log")))
-                .isNotEmptyFile();
+        for (String cache : List.of("proxy", "node", "store", "cli")) {
+            assertThat(output.resolve(cache + ".aot"))
+                    .as("the training run printed:%n%s", Files.readString(output.resolve("train-" + cache + ".log")))
+                    .isNotEmptyFile();
+        }
         try (Stream<Path> tested = Files.list(MadePackages.LIB)) {
             assertThat(tested)
                     .isNotEmpty()

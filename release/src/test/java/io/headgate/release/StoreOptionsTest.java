@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,6 +33,7 @@ final class StoreOptionsTest {
         """;
 
     private static final String NO_PROFILES = "-XX:-AOTReplayTraining";
+    private static final List<String> CACHES = List.of("proxy", "node", "store", "cli");
 
     @TempDir
     private Path directory = Path.of("");
@@ -50,11 +52,7 @@ final class StoreOptionsTest {
     void theLauncherOfACheckoutSelectsByCommand() throws Exception {
         checkOut();
         run("headgate", "--make-cache");
-        assertSelection(
-                "headgate",
-                "release/store-options",
-                "server/target/headgate/store.aot",
-                "server/target/headgate/headgate.aot");
+        assertSelection("headgate", "release/store-options", "server/target/headgate/NAME.aot");
         assertOnlyHandoverHasLowPriority("headgate");
     }
 
@@ -62,11 +60,11 @@ final class StoreOptionsTest {
     void aCheckoutTrainsOnlyOnRequestAndIgnoresCachesOfOlderJars() throws Exception {
         checkOut();
         Path output = home.resolve("server/target/headgate");
-        String cache = "-XX:AOTCache=" + output.resolve("headgate.aot");
+        String cache = "-XX:AOTCache=" + output.resolve("proxy.aot");
         assertThat(run("headgate", "run")).doesNotContain(cache);
         assertThat(output).isDirectoryNotContaining("glob:**.aot");
 
-        assertThat(run("headgate", "--make-cache")).contains("headgate: creating the AOT cache");
+        assertThat(run("headgate", "--make-cache")).contains("headgate: creating the AOT cache proxy");
         assertThat(run("headgate", "--make-cache")).containsExactly("headgate: the AOT caches are up to date");
         assertThat(run("headgate", "run")).contains(cache);
 
@@ -78,25 +76,26 @@ final class StoreOptionsTest {
     void theLauncherOfAnInstallationSelectsByCommand() throws Exception {
         install();
         run("bin/headgate", "--make-cache");
-        assertSelection("bin/headgate", "lib/store-options", "lib/store-1.aot", "lib/headgate-1.aot");
+        assertSelection("bin/headgate", "lib/store-options", "lib/NAME-1.aot");
         assertOnlyHandoverHasLowPriority("bin/headgate");
     }
 
     @Test
     void anInstallationPrefersItsOwnCachesToThoseOfThePackage() throws Exception {
         install();
-        write("lib/aot/headgate.aot", "");
-        write("lib/aot/store.aot", "");
+        for (String cache : CACHES) {
+            write("lib/aot/" + cache + ".aot", "");
+        }
 
         run("bin/headgate", "--make-cache");
 
-        assertThat(run("bin/headgate", "run")).contains("-XX:AOTCache=" + home.resolve("lib/aot/headgate.aot"));
+        assertThat(run("bin/headgate", "run")).contains("-XX:AOTCache=" + home.resolve("lib/aot/proxy.aot"));
         assertThat(run("bin/headgate", "store")).contains("-XX:AOTCache=" + home.resolve("lib/aot/store.aot"));
 
         run("bin/headgate", "--make-cache", "90");
 
-        assertThat(run("bin/headgate", "run")).contains("-XX:AOTCache=" + home.resolve("lib/headgate-1.aot"));
-        assertThat(Files.readAllLines(home.resolve("lib/store-1.aot"))).endsWith("--store", "--seconds", "90");
+        assertThat(run("bin/headgate", "run")).contains("-XX:AOTCache=" + home.resolve("lib/proxy-1.aot"));
+        assertThat(Files.readAllLines(home.resolve("lib/store-1.aot"))).endsWith("store", "--seconds", "90");
     }
 
     @Test
@@ -107,9 +106,12 @@ final class StoreOptionsTest {
         for (String launcher : List.of("headgate", "bin/headgate")) {
             write("jdk/release", "JAVA_VERSION=\"25.0.3\"\n");
             assertThat(run(launcher, "run")).contains("-XX:Tier0ProfileDelayFactor=1", "-XX:Tier2ProfileDelayFactor=1");
+            assertThat(run(launcher, "run")).contains("-XX:+AOTCompileEagerly");
+            assertThat(run(launcher, "store", "serve")).doesNotContain("-XX:+AOTCompileEagerly");
 
             write("jdk/release", "JAVA_VERSION=\"26\"\n");
-            assertThat(run(launcher, "run")).noneMatch(word -> word.isEmpty() || word.contains("ProfileDelayFactor"));
+            assertThat(run(launcher, "run"))
+                    .noneMatch(word -> word.isEmpty() || word.matches(".*(ProfileDelayFactor|AOTCompileEagerly).*"));
         }
     }
 
@@ -169,7 +171,7 @@ final class StoreOptionsTest {
 
         assertThat(mistyped.exitCode()).isEqualTo(2);
         assertThat(mistyped.text()).contains("--make-cache: 1m (expected: ");
-        assertThat(home.resolve("lib/headgate-1.aot")).exists();
+        assertThat(home.resolve("lib/proxy-1.aot")).exists();
     }
 
     @Test
@@ -219,22 +221,34 @@ final class StoreOptionsTest {
         write("lib/contents", "build=1\nclass_path=headgate.jar\n");
     }
 
-    private void assertSelection(String launcher, String options, String storeCache, String mainCache)
-            throws Exception {
+    /** @param caches the path of each cache, with NAME for its name */
+    private void assertSelection(String launcher, String options, String caches) throws Exception {
+        Function<String, Path> file = name -> home.resolve(caches.replace("NAME", name));
+        Function<String, String> cache = name -> "-XX:AOTCache=" + file.apply(name);
         String storeOptions = "@" + home.resolve(options);
         assertThat(run(launcher, "store", "serve"))
                 .containsSubsequence(storeOptions, "-Xmx1g", "store", "serve")
-                .contains("-XX:AOTCache=" + home.resolve(storeCache))
+                .contains(cache.apply("store"))
                 .doesNotContain("-Xms128m");
         assertThat(runWith("-Xms1g", launcher, "store", "serve")).containsSubsequence("-Xms128m", "-Xms1g");
         assertThat(runWith("", launcher, "run")).doesNotContain("-Xms128m", NO_PROFILES);
         assertThat(run(launcher, "store", "serve")).doesNotContain(NO_PROFILES);
         assertThat(run(launcher, "store", "get")).contains(NO_PROFILES);
-        assertThat(Files.readAllLines(home.resolve(storeCache))).endsWith("train", "--store");
-        for (var other : List.of(run(launcher, "run", "store"), run(launcher))) {
-            assertThat(other).doesNotContain(storeOptions, "").contains("-XX:AOTCache=" + home.resolve(mainCache));
+        for (String name : CACHES) {
+            assertThat(Files.readAllLines(file.apply(name))).endsWith("train", name);
         }
-        assertThat(Files.readAllLines(home.resolve(mainCache))).endsWith("train");
+        write("plain.yaml", "data-stores: {}\n# store: {}\nheaders:\n  store: a\n");
+        write("a node.yaml", "node: { name: a }\r\n\"store\": {}\r\n");
+        write("member.yaml", "\uFEFFmember: {}\n");
+        assertThat(run(launcher, "run", "store", "plain.yaml"))
+                .doesNotContain(storeOptions, "")
+                .contains(cache.apply("proxy"));
+        assertThat(run(launcher, "run", "--workers", "2", "a node.yaml")).contains(cache.apply("node"));
+        assertThat(run(launcher, "run", "member.yaml")).contains(cache.apply("node"));
+        assertThat(run(launcher, "demo")).contains(cache.apply("node"));
+        assertThat(run(launcher, "check", "member.yaml")).contains(cache.apply("cli"));
+        assertThat(run(launcher)).doesNotContain(storeOptions, "").contains(cache.apply("cli"));
+        assertThat(run(launcher, "handover", "1")).noneMatch(word -> word.startsWith("-XX:AOTCache="));
     }
 
     private void assertOnlyHandoverHasLowPriority(String launcher) throws Exception {

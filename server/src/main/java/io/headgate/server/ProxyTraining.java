@@ -11,7 +11,9 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
@@ -45,7 +47,7 @@ final class ProxyTraining {
                 ask(clear, i % 2 == 0 ? "/" : "/cart");
             }
             ask(clear, "/again");
-            ask(admin, "/status");
+            // Not /status: Jackson would add 6 MiB to every node.
             ask(admin, "/metrics");
             // A minimal configuration takes paths of its own.
             Files.writeString(file, """
@@ -58,6 +60,12 @@ final class ProxyTraining {
             Signals.raise("TERM");
             return run.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
+    }
+
+    /** Writes the file of {@link #run} with ports that nothing listens on, and returns its path. */
+    static Path writeUnservedConfiguration(Path folder) throws IOException, GeneralSecurityException {
+        SelfSignedCertificate.write(folder.resolve("cert.pem"), folder.resolve("key.pem"), "localhost");
+        return Files.writeString(folder.resolve("front.yaml"), configuration(8080, 8443, 8000, 9901, 9000));
     }
 
     private static String configuration(int clear, int tls, int layer4, int admin, int backend) {
@@ -116,7 +124,7 @@ final class ProxyTraining {
     }
 
     /** Waits until a node's response ends with this text. */
-    static void awaitAnswer(FutureTask<Integer> node, int port, String end) throws IOException, InterruptedException {
+    static void awaitAnswer(Future<?> node, int port, String end) throws IOException, InterruptedException {
         long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             try {

@@ -13,18 +13,30 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /**
  * {@code headgate train}: the training run of the AOT cache. The cache holds the classes that the run loads and links
  * (JEP 483), and the profiles of the methods that it makes hot (JEP 515).
  *
- * <p>Java loads every class of a cache at each start, and keeps it resident. The run therefore leaves out the features
- * that most nodes do not use, such as SQL, and the {@code store} commands have a cache of their own.
+ * <p>Java loads every class of a cache at each start, and keeps it resident. Each kind of process therefore has a cache
+ * of its own, and none has the features that most nodes do not use, such as SQL. {@code release/find-java} selects one.
  */
-@Command(name = "train", description = "Run a proxy or a store under load, to train the AOT cache.", hidden = true)
+@Command(name = "train", description = "Run a proxy, a store or short commands, to train an AOT cache.", hidden = true)
 final class TrainCommand implements Callable<Integer> {
-    @Option(names = "--store", description = "Run the store instead of a node.")
-    private boolean isForStore;
+    /** The caches. In lower case, these are the names of their files. */
+    private enum Cache {
+        /** A node with a configuration file of its own. */
+        PROXY,
+        /** A node with a shared configuration, which may also be a member of the store. */
+        NODE,
+        STORE,
+        /** The commands that exit soon. */
+        CLI
+    }
+
+    @Parameters(paramLabel = "CACHE", arity = "1", description = "One of: ${COMPLETION-CANDIDATES}.")
+    private Cache cache = Cache.PROXY;
 
     @Option(names = "--seconds", description = "Maximum duration of the load (default: ${DEFAULT-VALUE}).")
     private int seconds = 6;
@@ -34,18 +46,28 @@ final class TrainCommand implements Callable<Integer> {
         Duration load = Duration.ofSeconds(seconds);
         try (var scratch = TemporaryDirectory.create("headgate-train-")) {
             Path folder = scratch.path();
-            if (isForStore) {
-                StoreTraining.run(folder, load);
-                return ExitCode.OK;
+            switch (cache) {
+                case PROXY -> trainProxy(folder, load);
+                case NODE -> {
+                    // First, so that the profiles describe the data plane's use of Netty, not the store's.
+                    trainProxy(folder, load);
+                    NodeTraining.run(folder);
+                }
+                case STORE -> StoreTraining.run(folder, load);
+                case CLI -> CommandTraining.run(folder);
             }
-            // First, so that the profiles describe the data plane's use of Netty, not the store's.
-            var warmUp = new WarmUp(features(), IoTransport.AUTO, WarmUp.Pace.FAST);
-            if (warmUp.run(load) instanceof WarmUp.Outcome.Failed(var reason)) {
-                throw new IOException("the warm-up failed: " + reason);
-            }
-            int exitCode = ProxyTraining.run(folder);
-            NodeTraining.run(folder);
-            return exitCode;
+            return ExitCode.OK;
+        }
+    }
+
+    private static void trainProxy(Path folder, Duration load) throws Exception {
+        var warmUp = new WarmUp(features(), IoTransport.AUTO, WarmUp.Pace.FAST);
+        if (warmUp.run(load) instanceof WarmUp.Outcome.Failed(var reason)) {
+            throw new IOException("the warm-up failed: " + reason);
+        }
+        int exitCode = ProxyTraining.run(folder);
+        if (exitCode != ExitCode.OK) {
+            throw new IOException("the node exited with code " + exitCode);
         }
     }
 

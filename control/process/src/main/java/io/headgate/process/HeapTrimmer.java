@@ -12,13 +12,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>G1 grows the heap whenever young collections are frequent, but shrinks it only in a concurrent cycle. A load that
  * promotes nothing, such as cached reads, never causes a cycle, and {@code G1PeriodicGCInterval} applies only to an
- * idle process. See {@code release/store-options}.
+ * idle process.
  */
 public final class HeapTrimmer {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final long MIN_GROWTH_BYTES = 32L << 20;
     /** A cycle's cost grows with the heap, so a large heap may grow by this fraction of itself. */
     private static final int GROWTH_DIVISOR = 8;
+
+    private static final long NODE_BYTES_PER_PROCESSOR = 160L << 20;
 
     private final LongSupplier heapBytes;
     private final Runnable cycle;
@@ -33,7 +35,17 @@ public final class HeapTrimmer {
 
     /** Starts a daemon thread. It exits unless the JVM runs G1 with {@code -XX:+ExplicitGCInvokesConcurrent}. */
     public static void start() {
-        var trimmer = new HeapTrimmer(Runtime.getRuntime()::totalMemory, System::gc);
+        start(/* floorBytes= */ 0);
+    }
+
+    /** Like {@link #start()}, but leaves a node the heap that its processors need to collect rarely. */
+    public static void startForNode() {
+        start(NODE_BYTES_PER_PROCESSOR * Runtime.getRuntime().availableProcessors());
+    }
+
+    private static void start(long floorBytes) {
+        var trimmer =
+                new HeapTrimmer(() -> Math.max(floorBytes, Runtime.getRuntime().totalMemory()), System::gc);
         Thread.ofPlatform().name("heap-trimmer").daemon().start(trimmer::run);
     }
 
@@ -51,7 +63,10 @@ public final class HeapTrimmer {
 
     private void run() {
         try {
-            Thread.sleep(INTERVAL); // Keeps the management classes out of the start-up.
+            // Keeps the management classes out of a process whose heap stays small.
+            do {
+                Thread.sleep(INTERVAL);
+            } while (!hasGrown());
             if (!isOn("UseG1GC") || !isOn("ExplicitGCInvokesConcurrent")) {
                 return; // System.gc() would stop all threads for a full collection.
             }
@@ -66,12 +81,16 @@ public final class HeapTrimmer {
 
     /** Starts a cycle if the heap has grown enough since the last one. */
     public void check() {
-        long bytes = heapBytes.getAsLong();
-        baseBytes = Math.min(baseBytes, bytes);
-        if (bytes - baseBytes >= Math.max(MIN_GROWTH_BYTES, baseBytes / GROWTH_DIVISOR)) {
+        if (hasGrown()) {
             cycle.run();
             baseBytes = heapBytes.getAsLong();
         }
+    }
+
+    private boolean hasGrown() {
+        long bytes = heapBytes.getAsLong();
+        baseBytes = Math.min(baseBytes, bytes);
+        return bytes - baseBytes >= Math.max(MIN_GROWTH_BYTES, baseBytes / GROWTH_DIVISOR);
     }
 
     private static boolean isOn(String option) {

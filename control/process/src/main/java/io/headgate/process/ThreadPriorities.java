@@ -30,6 +30,12 @@ public final class ThreadPriorities {
     /** The nice value of low priority. Such a thread gets about a tenth of a busy core. */
     public static final int NICE = 10;
 
+    /**
+     * The nice value of C2, which then gets a quarter of a busy core. Each of its time slices delays requests equally
+     * at any priority, so a lower one would only make that phase longer.
+     */
+    public static final int COMPILER_NICE = 5;
+
     private static final Path THREADS = Path.of("/proc/self/task");
     private static final boolean IS_LINUX = Files.isDirectory(THREADS);
 
@@ -48,7 +54,7 @@ public final class ThreadPriorities {
     public static int lowerCompilers() {
         int lowered = 0;
         for (Path thread : named(OPTIMIZING_COMPILERS)) {
-            if (Syscalls.lower(Integer.parseInt(thread.getFileName().toString()))) {
+            if (Syscalls.lower(Integer.parseInt(thread.getFileName().toString()), COMPILER_NICE)) {
                 lowered++;
             }
         }
@@ -58,7 +64,7 @@ public final class ThreadPriorities {
     /** Gives the current thread low priority. For a virtual thread, this changes its carrier. */
     public static void lowerCurrentThread() {
         if (IS_LINUX) {
-            Syscalls.lower(0);
+            Syscalls.lower(0, NICE);
         }
     }
 
@@ -112,9 +118,9 @@ public final class ThreadPriorities {
         }
 
         /** @param thread a thread ID, or 0 for the current thread */
-        static boolean lower(int thread) {
+        static boolean lower(int thread, int nice) {
             try {
-                return (int) SET_PRIORITY.invokeExact(PRIO_PROCESS, thread, NICE) == 0;
+                return (int) SET_PRIORITY.invokeExact(PRIO_PROCESS, thread, nice) == 0;
             } catch (Throwable e) {
                 throw new IllegalStateException("setpriority", e);
             }

@@ -30,7 +30,7 @@ final class ThreadPrioritiesTest {
             assertThat(ThreadPriorities.lowerCompilers()).isPositive();
             assertThat(SystemThread.named("C2 CompilerThre"))
                     .isNotEmpty()
-                    .allMatch(thread -> thread.nice() == ThreadPriorities.NICE);
+                    .allMatch(thread -> thread.nice() == ThreadPriorities.COMPILER_NICE);
             assertThat(SystemThread.named("C1 CompilerThre")).anyMatch(thread -> thread.nice() == before);
             assertThat(SystemThread.named("VM Thread").getFirst().nice()).isEqualTo(before);
             System.out.println("checked");

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the warm-up of real processes. A time limit keeps it short, so it may end in either way. */
 @Tag("system-node")
 final class WarmUpProcessTest {
-    private static final String ENDED = "warm-up: (finished|timed out) after [0-9.]+ s and [0-9]+ requests";
+    private static final String ENDED = "warm-up: (finished|timed out|ended early) after [0-9.]+ s and [0-9]+ requests";
 
     private static final String QUIC_CLASS = "\\S*[.](quic[.]|http3[.]|Http3WarmUp).*";
 
@@ -108,7 +108,7 @@ final class WarmUpProcessTest {
                     .contains("warm-up: started in process " + node.now().pid()
                             + ", for at most 3s: http, access-log, round-robin, rate-limit\n")
                     .containsPattern("(?s)" + ENDED + ".*serves from now on");
-            assertThat(status()).containsPattern("warm-up (finished|timed-out): ");
+            assertThat(status()).containsPattern("warm-up (finished|timed-out|starved): ");
             assertThat(get(admin, "/metrics").body())
                     .contains("\nheadgate_warm_up_seconds ")
                     .doesNotContainPattern("\nheadgate_\\w*(requests|responses)\\w*(\\{.*})? [1-9]");
@@ -119,12 +119,12 @@ final class WarmUpProcessTest {
             node.awaitEndOfThoseBefore();
 
             assertThat(node.said()).containsOnlyOnce("warm-up: started");
-            assertThat(status()).doesNotContain("warm-up finished", "warm-up timed-out");
+            assertThat(status()).doesNotContain("warm-up finished", "warm-up timed-out", "warm-up starved");
             assertThat(Files.readAllLines(directory.resolve("access.log"))).hasSize(3);
 
             // The option of one handover is not inherited by the next.
             assertThat(node.handOverAfterWarmUp().exitCode()).as(node.said()).isZero();
-            assertThat(status()).containsPattern("warm-up (finished|timed-out): ");
+            assertThat(status()).containsPattern("warm-up (finished|timed-out|starved): ");
         }
     }
 
@@ -199,7 +199,7 @@ final class WarmUpProcessTest {
     void theTrainingRunOfTheAotCacheLoadsNoQuicCodec() throws Exception {
         Path log = directory.resolve("classes");
         Map<String, String> logging = Map.of("JAVA_TOOL_OPTIONS", "-Xlog:class+load:file=" + log + ":none");
-        try (var training = new NodeProcess(directory, logging, List.of("train", "--seconds", "5"))) {
+        try (var training = new NodeProcess(directory, logging, List.of("train", "node", "--seconds", "5"))) {
             training.now().onExit().get();
 
             assertThat(Files.readAllLines(log))

@@ -28,6 +28,7 @@ import io.headgate.process.ControlQueue.Order;
 import io.headgate.process.EventFormat;
 import io.headgate.process.EventWriter;
 import io.headgate.process.GracefulShutdown;
+import io.headgate.process.HeapTrimmer;
 import io.headgate.process.LibraryLog;
 import io.headgate.process.MaintenanceThread;
 import io.headgate.process.ServiceLoaderWarmup;
@@ -205,6 +206,7 @@ public final class RunCommand {
         try (var end = new GracefulShutdown(manager, events);
                 var _ = new EventWriter(events, spec.commandLine().getErr(), logFormat)) {
             LibraryLog.tellTo(events);
+            HeapTrimmer.startForNode();
             if (!given.hasMatchedOption("--workers")
                     && (own == null || own.atStart().isEdge())) {
                 DefaultWorkers.ofThisProcess()
