@@ -56,9 +56,10 @@ public record HeadgateBuild(String name, Path root, String arguments) implements
         return headgate;
     }
 
-    /** Returns whether this is a checkout whose manual has a page. An older version may lack the feature. */
+    /** Returns whether the manual of this checkout or archive has a page. An older version may lack the feature. */
     public boolean documents(String page) {
-        return Files.exists(root.resolve("docs").resolve(page));
+        Path manual = root.endsWith("bin") ? root.resolveSibling("docs") : root.resolve("docs");
+        return Files.exists(manual.resolve(page));
     }
 
     /** Returns the version. A checkout is built and trained first, so that it runs with AOT caches as packages do. */

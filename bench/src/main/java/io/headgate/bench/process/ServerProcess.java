@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,8 @@ public final class ServerProcess implements AutoCloseable {
 
     /** The process that has taken over from the one that was started; null before a handover. */
     private volatile @Nullable ProcessHandle successor;
+
+    private volatile boolean isSuspended;
 
     private final Thread hook = new Thread(this::stop, "stop-server");
 
@@ -181,6 +184,22 @@ public final class ServerProcess implements AutoCloseable {
         return text.substring(Math.max(0, text.length() - LOG_TAIL_CHARACTERS));
     }
 
+    /** Stops all its processes with SIGSTOP, until {@link #resume} or {@link #close}. */
+    public void suspend() throws IOException, InterruptedException {
+        isSuspended = true;
+        signal("STOP");
+    }
+
+    public void resume() throws IOException, InterruptedException {
+        signal("CONT");
+        isSuspended = false;
+    }
+
+    private void signal(String name) throws IOException, InterruptedException {
+        String targets = pids().stream().map(String::valueOf).collect(Collectors.joining(" "));
+        ExternalCommand.output("sh", "-c", "kill -" + name + " " + targets);
+    }
+
     /** Ends it without a warning. It is still to be closed. */
     public void kill() {
         process.destroyForcibly();
@@ -200,6 +219,9 @@ public final class ServerProcess implements AutoCloseable {
         var family = new ArrayList<ProcessHandle>();
         family.add(process.toHandle());
         process.descendants().forEach(family::add);
+        if (isSuspended) {
+            family.forEach(ProcessHandle::destroyForcibly);
+        }
         process.destroy();
         ProcessHandle current = successor;
         if (current != null) {

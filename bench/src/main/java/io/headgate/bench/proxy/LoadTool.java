@@ -8,7 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** An external load generator and the load that it generates. It runs a whole round without interruption. */
-sealed interface LoadTool extends ProxyLoad permits WrkLoad, Http2StreamLoad, TlsHandshakeLoad, SerialHandshakeLoad {
+public sealed interface LoadTool extends ProxyLoad
+        permits WrkLoad, Http2StreamLoad, TlsHandshakeLoad, SerialHandshakeLoad {
 
     /** {@code log} is a file that does not exist yet, for tools that write one line per request. */
     List<String> command(String url, int seconds, Path log);

@@ -114,7 +114,7 @@ public record ProxyScenario(String title, RequestedBody body, Transport transpor
                 || load instanceof ConnectionPerRequestLoad;
     }
 
-    String url(ProxyEnvironment site) {
+    public String url(ProxyEnvironment site) {
         String host = switch (body) {
             case ProtectedBody _ -> ProtectedBody.HOST;
             case LoggedBody _ -> LoggedBody.HOST;

@@ -35,7 +35,7 @@ public final class ProxyTestbed implements AutoCloseable {
     }
 
     /** A subject that runs. */
-    record Running(ProxySubject subject, ProxyEnvironment site, ServerProcess server) implements AutoCloseable {
+    public record Running(ProxySubject subject, ProxyEnvironment site, ServerProcess server) implements AutoCloseable {
         @Override
         public void close() {
             server.close();
@@ -47,7 +47,7 @@ public final class ProxyTestbed implements AutoCloseable {
      *
      * @throws BenchFailure on a machine with one core, where load and subject cannot be told apart
      */
-    static ProxyTestbed open() throws IOException, InterruptedException {
+    public static ProxyTestbed open() throws IOException, InterruptedException {
         return open(/* connections= */ 16_384);
     }
 
@@ -149,7 +149,7 @@ public final class ProxyTestbed implements AutoCloseable {
     }
 
     /** The same with so many cores, of which the second is the load's. */
-    Running start(ProxySubject subject, int connections, int cores) throws IOException, InterruptedException {
+    public Running start(ProxySubject subject, int connections, int cores) throws IOException, InterruptedException {
         var site = subject.place(newSite(subject.name(), connections));
         var launch = subject.configure(site).onCores(SUBJECT_CORE, cores);
         var server = ServerProcess.start(subject.name(), launch, site.folder().resolve("log"));

@@ -26,22 +26,13 @@ public final class GrpcClientLoop implements AutoCloseable {
     /** Makes one call on a connection of its own, and waits for its answer that long. */
     public static byte[] call(int port, String method, byte[] message, Duration limit) throws IOException {
         try (var loop = new GrpcClientLoop()) {
-            var answer = new OneAnswer();
-            loop.connect(port, method, answer).send(message, /* last= */ true);
-            long deadlineNanos = System.nanoTime() + limit.toNanos();
-            while (!answer.ended) {
-                long leftNanos = deadlineNanos - System.nanoTime();
-                if (leftNanos <= 0) {
-                    throw new SocketTimeoutException(method + " on port " + port + ": no answer (expected: one within "
-                            + limit.toMillis() + " ms)");
-                }
-                loop.turn(leftNanos);
-            }
-            if (answer.message == null) {
-                throw new IOException(method + " on port " + port + ": refused (expected: an answer)");
-            }
-            return answer.message;
+            return loop.caller(port, method).call(message, limit);
         }
+    }
+
+    /** Opens a connection to a loopback port, for one call at a time. */
+    Caller caller(int port, String method) throws IOException {
+        return new Caller(port, method);
     }
 
     /** Opens a connection to a loopback port, whose answers go to {@code sink} during {@link #turn}. */
@@ -70,18 +61,45 @@ public final class GrpcClientLoop implements AutoCloseable {
         selector.close();
     }
 
-    private static final class OneAnswer implements GrpcClientCodec.Sink {
-        private byte @Nullable [] message;
-        private boolean ended;
+    /** Makes blocking calls on one connection. It must not be used again after a timeout. */
+    final class Caller implements GrpcClientCodec.Sink {
+        private final String description;
+        private final GrpcConnection connection;
+        private byte @Nullable [] response;
+        private boolean hasEnded;
+
+        private Caller(int port, String method) throws IOException {
+            description = method + " on port " + port;
+            connection = connect(port, method, this);
+        }
+
+        byte[] call(byte[] request, Duration limit) throws IOException {
+            response = null;
+            hasEnded = false;
+            connection.send(request, /* last= */ true);
+            long deadlineNanos = System.nanoTime() + limit.toNanos();
+            while (!hasEnded) {
+                long leftNanos = deadlineNanos - System.nanoTime();
+                if (leftNanos <= 0) {
+                    throw new SocketTimeoutException(
+                            description + ": no answer (expected: one within " + limit.toMillis() + " ms)");
+                }
+                turn(leftNanos);
+            }
+            if (response == null) {
+                throw new IOException(description + ": refused (expected: an answer)");
+            }
+            return response;
+        }
 
         @Override
         public void message(int stream, byte[] whole) {
-            message = whole;
+            response = whole;
         }
 
         @Override
         public void ended(int stream) {
-            ended = true;
+            hasEnded = true;
         }
     }
 }

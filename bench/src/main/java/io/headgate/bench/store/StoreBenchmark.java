@@ -47,8 +47,11 @@ public final class StoreBenchmark {
     private static final int COLD_SECONDS = 30;
 
     /** Scenarios that manage their own clusters and have a table of their own. */
-    private static final List<String> OWN_TABLES =
-            List.of(ClusterRestartScenario.TITLE, MillionKeysScenario.TITLE, BeyondCacheScenario.TITLE);
+    private static final List<String> OWN_TABLES = List.of(
+            ClusterRestartScenario.TITLE,
+            MemberFaultScenario.TITLE,
+            MillionKeysScenario.TITLE,
+            BeyondCacheScenario.TITLE);
 
     private final BenchArguments arguments;
     private final int rounds;
@@ -91,6 +94,7 @@ public final class StoreBenchmark {
             var disk = new DiskProbe(folder.path());
             var many = new MillionKeysScenario(folder.path(), manyKeys);
             var restarts = new ClusterRestartScenario(folder.path(), KEYS);
+            var faults = new MemberFaultScenario(folder.path());
             var beyondCache = new BeyondCacheScenario(folder.path(), arguments);
             for (var title : titles) {
                 try {
@@ -98,6 +102,8 @@ public final class StoreBenchmark {
                         many.run(subjects, rounds);
                     } else if (title.equals(ClusterRestartScenario.TITLE)) {
                         restarts.run(subjects, rounds);
+                    } else if (title.equals(MemberFaultScenario.TITLE)) {
+                        faults.run(subjects, rounds);
                     } else if (title.equals(BeyondCacheScenario.TITLE)) {
                         disk.run(title);
                         beyondCache.run(subjects, rounds, seconds, this::add);
@@ -116,7 +122,7 @@ public final class StoreBenchmark {
                                     .orElse(""));
                 }
             }
-            report(versions, disk, restarts, many, beyondCache);
+            report(versions, disk, restarts, faults, many, beyondCache);
         }
         return failures.isEmpty() && measurements.stream().allMatch(RoundMeasurement::isFigure);
     }
@@ -194,6 +200,7 @@ public final class StoreBenchmark {
             List<String> versions,
             DiskProbe disk,
             ClusterRestartScenario restarts,
+            MemberFaultScenario faults,
             MillionKeysScenario many,
             BeyondCacheScenario beyondCache)
             throws IOException {
@@ -215,6 +222,10 @@ public final class StoreBenchmark {
         if (titles.contains(ClusterRestartScenario.TITLE)) {
             tables.add(restarts.table());
             BenchOutput.writeCsv("store-restart", arguments, restarts.csv());
+        }
+        if (titles.contains(MemberFaultScenario.TITLE)) {
+            tables.add(faults.table());
+            BenchOutput.writeCsv("store-faults", arguments, faults.csv());
         }
         if (titles.contains(MillionKeysScenario.TITLE)) {
             tables.add(many.table());

@@ -13,8 +13,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * A store cluster on loopback, one process per member. It can be stopped and restarted with its data.
@@ -94,8 +96,52 @@ final class StoreCluster implements AutoCloseable {
     }
 
     private void start(StoreSubject.Member member, ServerLaunch launch) throws IOException {
+        servers.add(launch(member, launch));
+    }
+
+    private ServerProcess launch(StoreSubject.Member member, ServerLaunch launch) throws IOException {
         var log = folder.resolve(member.name() + ".log");
-        servers.add(ServerProcess.start(subject.name() + " " + member.name(), launch.with(options), log));
+        return ServerProcess.start(subject.name() + " " + member.name(), launch.with(options), log);
+    }
+
+    /** Kills the members with these indexes, and starts them again after the outage. */
+    void killFor(List<Integer> indexes, Duration outage) throws IOException, InterruptedException {
+        for (int index : indexes) {
+            servers.get(index).requireAlive("a running member");
+            servers.get(index).kill();
+        }
+        Thread.sleep(outage);
+        for (int index : indexes) {
+            servers.get(index).close();
+            servers.set(index, launch(members.get(index), subject.launch(members.get(index), members)));
+        }
+    }
+
+    void suspendFor(List<Integer> indexes, Duration outage) throws IOException, InterruptedException {
+        for (int index : indexes) {
+            servers.get(index).suspend();
+        }
+        Thread.sleep(outage);
+        for (int index : indexes) {
+            servers.get(index).resume();
+        }
+    }
+
+    /** Returns the first member that promptly reports itself as the leader. */
+    OptionalInt leaderIndex() {
+        return IntStream.range(0, members.size())
+                .filter(index -> leads(members.get(index)))
+                .findFirst();
+    }
+
+    private static boolean leads(StoreSubject.Member member) {
+        try {
+            var status = EtcdWireMessages.parseStatus(GrpcClientLoop.call(
+                    member.clientPort(), EtcdWireMessages.STATUS, EtcdWireMessages.status(), ATTEMPT_LIMIT));
+            return status.leader() == status.member();
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     /**

@@ -1,4 +1,4 @@
-package io.headgate.bench.proxy;
+package io.headgate.bench.cold;
 
 import io.headgate.bench.harness.BenchProgress;
 import io.headgate.bench.load.LoadPacing;
@@ -7,6 +7,11 @@ import io.headgate.bench.load.RequestLoad;
 import io.headgate.bench.load.SlicedLoad;
 import io.headgate.bench.process.CpuClock;
 import io.headgate.bench.process.RealtimePriority;
+import io.headgate.bench.proxy.LoadTool;
+import io.headgate.bench.proxy.NginxBackend;
+import io.headgate.bench.proxy.ProxyScenario;
+import io.headgate.bench.proxy.ProxySubject;
+import io.headgate.bench.proxy.ProxyTestbed;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;

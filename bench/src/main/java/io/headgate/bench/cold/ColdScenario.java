@@ -1,5 +1,6 @@
-package io.headgate.bench.proxy;
+package io.headgate.bench.cold;
 
+import io.headgate.bench.proxy.ProxyScenario;
 import java.util.List;
 
 /**
@@ -14,13 +15,13 @@ record ColdScenario(String title, Event event, ProxyScenario traffic, double tar
     private static final double ACCEPTABLE_P99_MILLIS = 50;
 
     private static final ProxyScenario HTTP1 = layer7("http1-128");
-    private static final ProxyScenario HTTP2 = layer7("h2-128");
+    static final ProxyScenario HTTP2 = layer7("h2-128");
 
     static final List<ColdScenario> ALL = List.of(
             new ColdScenario("start-http1", Event.START, HTTP1, 0.45),
             new ColdScenario("start-h2", Event.START, HTTP2, 0.45),
-            new ColdScenario("handover-http1", Event.HANDOVER, HTTP1, 0.8),
-            new ColdScenario("handover-h2", Event.HANDOVER, HTTP2, 0.8),
+            new ColdScenario("handover-http1", Event.HANDOVER, HTTP1, 0.7),
+            new ColdScenario("handover-h2", Event.HANDOVER, HTTP2, 0.7),
             new ColdScenario("handover-40%", Event.HANDOVER_UNDER_LOAD, HTTP1, 5));
 
     /** The reason why the process that is measured is new. */

@@ -1,4 +1,4 @@
-package io.headgate.bench.proxy;
+package io.headgate.bench.cold;
 
 import io.headgate.bench.harness.BenchArguments;
 import io.headgate.bench.harness.BenchOutput;
@@ -8,6 +8,10 @@ import io.headgate.bench.harness.Benchmark;
 import io.headgate.bench.harness.MinMedianMax;
 import io.headgate.bench.harness.Prerequisites;
 import io.headgate.bench.harness.ResultTable;
+import io.headgate.bench.proxy.HeadgateHttp;
+import io.headgate.bench.proxy.NginxHttp;
+import io.headgate.bench.proxy.ProxySubject;
+import io.headgate.bench.proxy.ProxyTestbed;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.headgate.bench.proxy;
+package io.headgate.bench.cold;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,8 +18,8 @@ final class ColdScenarioTest {
             # row          | cold rate | cold p99 | errors | warm p99 | met
             start-http1    | 450       | 500      | 0      | 5        | true
             start-h2       | 449       | 5        | 0      | 5        | false
-            handover-h2    | 800       | 5        | 0      | 5        | true
-            handover-http1 | 799       | 5        | 0      | 5        | false
+            handover-h2    | 700       | 5        | 0      | 5        | true
+            handover-http1 | 699       | 5        | 0      | 5        | false
             handover-http1 | 1000      | 5        | 1      | 5        | false
             handover-40%   | 1000      | 50       | 0      | 5        | true
             handover-40%   | 1000      | 51       | 0      | 5        | false

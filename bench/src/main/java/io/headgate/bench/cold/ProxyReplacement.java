@@ -1,7 +1,9 @@
-package io.headgate.bench.proxy;
+package io.headgate.bench.cold;
 
 import io.headgate.bench.process.BenchFailure;
 import io.headgate.bench.process.ServerProcess;
+import io.headgate.bench.proxy.HeadgateHttp;
+import io.headgate.bench.proxy.ProxyTestbed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

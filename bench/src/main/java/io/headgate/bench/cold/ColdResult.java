@@ -1,4 +1,4 @@
-package io.headgate.bench.proxy;
+package io.headgate.bench.cold;
 
 import io.headgate.bench.load.LoadResult;
 
