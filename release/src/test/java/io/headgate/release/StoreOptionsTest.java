@@ -246,7 +246,7 @@ final class StoreOptionsTest {
         assertThat(run(launcher, "run", "--workers", "2", "a node.yaml")).contains(cache.apply("node"));
         assertThat(run(launcher, "run", "member.yaml")).contains(cache.apply("node"));
         assertThat(run(launcher, "demo")).contains(cache.apply("node"));
-        assertThat(run(launcher, "check", "member.yaml")).contains(cache.apply("cli"));
+        assertThat(run(launcher, "check", "member.yaml")).contains(cache.apply("cli"), "-XX:TieredStopAtLevel=1");
         assertThat(run(launcher)).doesNotContain(storeOptions, "").contains(cache.apply("cli"));
         assertThat(run(launcher, "handover", "1")).noneMatch(word -> word.startsWith("-XX:AOTCache="));
     }
