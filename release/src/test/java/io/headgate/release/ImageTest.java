@@ -59,8 +59,9 @@ final class ImageTest {
                     .lines()
                     .takeWhile(line -> !line.contains("ready:"))
                     .filter(line -> line.contains("io.headgate.") && line.contains(" source: "))
-                    // The JVM does not cache the classes of type switches.
+                    // The JVM caches neither the classes of type switches nor all lambdas of the components.
                     .filter(line -> !line.contains("$$TypeSwitch"))
+                    .filter(line -> !line.matches(".*[.](component|node)[.].*[$][$]Lambda.*"))
                     .toList();
             assertThat(ours)
                     .as("a start takes all that it needs from the AOT cache")
