@@ -35,8 +35,14 @@ final class TrainCommand implements Callable<Integer> {
         CLI
     }
 
-    @Parameters(paramLabel = "CACHE", arity = "1", description = "One of: ${COMPLETION-CANDIDATES}.")
-    private Cache cache = Cache.PROXY;
+    @Parameters(
+            paramLabel = "CACHE",
+            arity = "0..1",
+            description = "One of: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+    private Cache cache = Cache.NODE;
+
+    @Option(names = "--store", description = "The same as the argument store.", hidden = true)
+    private boolean isForStore;
 
     @Option(names = "--seconds", description = "Maximum duration of the load (default: ${DEFAULT-VALUE}).")
     private int seconds = 6;
@@ -46,7 +52,7 @@ final class TrainCommand implements Callable<Integer> {
         Duration load = Duration.ofSeconds(seconds);
         try (var scratch = TemporaryDirectory.create("headgate-train-")) {
             Path folder = scratch.path();
-            switch (cache) {
+            switch (isForStore ? Cache.STORE : cache) {
                 case PROXY -> trainProxy(folder, load);
                 case NODE -> {
                     // First, so that the profiles describe the data plane's use of Netty, not the store's.

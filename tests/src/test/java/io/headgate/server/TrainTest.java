@@ -12,15 +12,14 @@ class TrainTest {
 
     @Test
     void aTrainingRunServesReloadsDrainsAndEnds() {
-        int exitCode = Main.commandLine()
-                .setErr(new PrintWriter(new StringWriter()))
-                .execute("train", "node", "--seconds", "1");
+        int exitCode =
+                Main.commandLine().setErr(new PrintWriter(new StringWriter())).execute("train", "--seconds", "1");
         assertThat(exitCode).isZero();
     }
 
     @Test
     void theStoresTrainingRunEnds() {
-        assertThat(Main.commandLine().execute("train", "store", "--seconds", "0"))
+        assertThat(Main.commandLine().execute("train", "--store", "--seconds", "0"))
                 .isZero();
     }
 
