@@ -33,20 +33,32 @@ public final class HeapTrimmer {
         this.baseBytes = heapBytes.getAsLong();
     }
 
+    /** The thread of a trimmer. */
+    public interface Running extends AutoCloseable {
+        /** Makes the thread exit, without waiting for it. */
+        @Override
+        void close();
+    }
+
     /** Starts a daemon thread. It exits unless the JVM runs G1 with {@code -XX:+ExplicitGCInvokesConcurrent}. */
-    public static void start() {
-        start(/* floorBytes= */ 0);
+    public static Running start() {
+        return new HeapTrimmer(Runtime.getRuntime()::totalMemory, System::gc).startThread();
     }
 
     /** Like {@link #start()}, but leaves a node the heap that its processors need to collect rarely. */
-    public static void startForNode() {
-        start(NODE_BYTES_PER_PROCESSOR * Runtime.getRuntime().availableProcessors());
+    public static Running startForNode() {
+        Runtime runtime = Runtime.getRuntime();
+        return forNode(runtime.availableProcessors(), runtime::totalMemory, System::gc)
+                .startThread();
     }
 
-    private static void start(long floorBytes) {
-        var trimmer =
-                new HeapTrimmer(() -> Math.max(floorBytes, Runtime.getRuntime().totalMemory()), System::gc);
-        Thread.ofPlatform().name("heap-trimmer").daemon().start(trimmer::run);
+    static HeapTrimmer forNode(int processors, LongSupplier heapBytes, Runnable cycle) {
+        return new HeapTrimmer(() -> Math.max(processors * NODE_BYTES_PER_PROCESSOR, heapBytes.getAsLong()), cycle);
+    }
+
+    private Running startThread() {
+        Thread thread = Thread.ofPlatform().name("heap-trimmer").daemon().start(this::run);
+        return thread::interrupt;
     }
 
     /**

@@ -10,10 +10,7 @@ final class HeapTrimmerTest {
     private final List<Long> cyclesAtMib = new ArrayList<>();
     private long heapMib = 64;
     private long neededMib = 64;
-    private final HeapTrimmer trimmer = new HeapTrimmer(() -> heapMib << 20, () -> {
-        cyclesAtMib.add(heapMib);
-        heapMib = neededMib;
-    });
+    private HeapTrimmer trimmer = new HeapTrimmer(() -> heapMib << 20, this::cycle);
 
     @Test
     void growthWithoutMoreLiveDataIsUndoneEachTime() {
@@ -28,6 +25,18 @@ final class HeapTrimmerTest {
         assertThat(cyclesAtMib).containsExactly(800L);
         resize(100, 132);
         assertThat(cyclesAtMib).containsExactly(800L, 132L);
+    }
+
+    @Test
+    void aNodeKeepsAShareOfHeapForEachProcessor() {
+        trimmer = HeapTrimmer.forNode(/* processors= */ 2, () -> heapMib << 20, this::cycle);
+        resize(200, 320, 359, 360, 320);
+        assertThat(cyclesAtMib).containsExactly(360L);
+    }
+
+    private void cycle() {
+        cyclesAtMib.add(heapMib);
+        heapMib = neededMib;
     }
 
     private void resize(long... sizesMib) {

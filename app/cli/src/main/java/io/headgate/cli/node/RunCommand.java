@@ -204,9 +204,9 @@ public final class RunCommand {
                 spec.root().commandLine().getParseResult().originalArgs());
         // What is left to say belongs to the end, too, and has to come to one.
         try (var end = new GracefulShutdown(manager, events);
-                var _ = new EventWriter(events, spec.commandLine().getErr(), logFormat)) {
+                var _ = new EventWriter(events, spec.commandLine().getErr(), logFormat);
+                var _ = HeapTrimmer.startForNode()) {
             LibraryLog.tellTo(events);
-            HeapTrimmer.startForNode();
             if (!given.hasMatchedOption("--workers")
                     && (own == null || own.atStart().isEdge())) {
                 DefaultWorkers.ofThisProcess()

@@ -156,13 +156,13 @@ final class StoreServeCommand {
             err.println("ready: " + ready);
             err.flush();
             ThreadPriorities.lowerCompilersSoon();
-            HeapTrimmer.start();
             var manager = SystemdNotifier.of(System.getenv());
             manager.ready(ready);
             Signals.on("TERM", stop::countDown);
             Signals.on("INT", stop::countDown);
             List<String> arguments = spec.root().commandLine().getParseResult().originalArgs();
-            try (var _ = HandoverRequestListener.open(new HandoverCoordinator(served, arguments, events, manager))) {
+            try (var _ = HeapTrimmer.start();
+                    var _ = HandoverRequestListener.open(new HandoverCoordinator(served, arguments, events, manager))) {
                 stop.await();
             }
             Exception failure = served.failure();
