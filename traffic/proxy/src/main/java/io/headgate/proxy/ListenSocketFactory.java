@@ -426,15 +426,18 @@ final class ListenSocketFactory {
 
     private ServerBootstrap bootstrap(
             ProxyWorker worker, HttpListener listener, ChannelFactory<? extends ServerChannel> channels) {
-        ServerBootstrap bootstrap = new ServerBootstrap()
+        return withSocketOptions(transport, listener.socketFile() != null)
                 .group(worker.loop(), transport.sharesPorts() ? worker.loop() : group)
                 .channelFactory(channels)
-                .option(ChannelOption.AUTO_READ, false)
                 .childHandler(new DownstreamChannelInitializer(this::workerOf, this::layer4, listener.name()));
+    }
+
+    static ServerBootstrap withSocketOptions(IoTransport transport, boolean isUnixSocket) {
+        ServerBootstrap bootstrap = new ServerBootstrap().option(ChannelOption.AUTO_READ, false);
         if (transport == IoTransport.EPOLL) {
             bootstrap.option(ChannelOption.RECVBUF_ALLOCATOR, new AcceptBatch());
         }
-        if (listener.socketFile() != null) {
+        if (isUnixSocket) {
             return bootstrap;
         }
         bootstrap.option(ChannelOption.SO_BACKLOG, ACCEPT_BACKLOG).option(ChannelOption.SO_REUSEADDR, true);

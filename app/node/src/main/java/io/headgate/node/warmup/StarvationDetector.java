@@ -14,12 +14,14 @@ final class StarvationDetector {
     /** The threads of a warm-up get about a third of a saturated core, and a whole core otherwise. */
     private static final double MIN_CORES = 0.6;
 
+    private final Duration window;
     private final Supplier<Duration> cpuTime;
     private Duration cpuBeforeWindow;
     private Duration work = Duration.ZERO;
 
     /** @param cpuTime of this process; called once per window */
-    StarvationDetector(Supplier<Duration> cpuTime) {
+    StarvationDetector(Duration window, Supplier<Duration> cpuTime) {
+        this.window = window;
         this.cpuTime = cpuTime;
         cpuBeforeWindow = cpuTime.get();
     }
@@ -27,7 +29,7 @@ final class StarvationDetector {
     /** Records time in which the warm-up was running or waiting for a core, and returns whether it is starved. */
     boolean step(Duration elapsed) {
         work = work.plus(elapsed);
-        if (work.compareTo(WINDOW) < 0) {
+        if (work.compareTo(window) < 0) {
             return false;
         }
         Duration cpu = cpuTime.get();

@@ -15,6 +15,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
  * One warm-up: sends traffic through private servers until the JIT compilers are idle or the time is up. One thread
@@ -29,6 +30,7 @@ public final class WarmUp {
     private final Set<WarmUpFeature> features;
     private final IoTransport transport;
     private final Pace pace;
+    private final Supplier<StarvationDetector> detector;
     private final AtomicLong requests = new AtomicLong();
 
     /** The rounds after which a warm-up pauses. */
@@ -58,6 +60,11 @@ public final class WarmUp {
 
     /** @param transport that of the node, whose code is to be compiled */
     public WarmUp(Set<WarmUpFeature> features, IoTransport transport, Pace pace) {
+        this(features, transport, pace, () -> new StarvationDetector(StarvationDetector.WINDOW, WarmUp::cpuTime));
+    }
+
+    WarmUp(Set<WarmUpFeature> features, IoTransport transport, Pace pace, Supplier<StarvationDetector> detector) {
+        this.detector = detector;
         this.features = Set.copyOf(features);
         this.transport = transport;
         this.pace = pace;
@@ -98,7 +105,7 @@ public final class WarmUp {
         ThreadPriorities.lowerCompilers();
         ThreadPriorities.lowerCurrentThread();
         long roundStartNanos = System.nanoTime();
-        var starvation = new StarvationDetector(WarmUp::cpuTime);
+        StarvationDetector starvation = detector.get();
         try (var resources = new WarmUpResources()) {
             List<WarmUpTraffic> clients = clients(resources);
             var compilers = new JitCompilers();

@@ -11,7 +11,7 @@ final class StarvationDetectorTest {
     /** The start of the process is no part of the warm-up. */
     private Duration cpu = Duration.ofSeconds(30);
 
-    private final StarvationDetector detector = new StarvationDetector(() -> cpu);
+    private final StarvationDetector detector = new StarvationDetector(StarvationDetector.WINDOW, () -> cpu);
 
     @Test
     void aThirdOfACoreIsStarvationAfterOneWindow() {

@@ -210,8 +210,9 @@ final class WarmUpTest {
     }
 
     @Test
-    void itFinishesByItself() throws Exception {
-        var warmUp = new WarmUp(Set.of(WarmUpFeature.DNS), IoTransport.EPOLL, WarmUp.Pace.FAST);
+    void aFastWarmUpFinishesByItselfHoweverLittleCpuItGets() throws Exception {
+        var warmUp =
+                new WarmUp(Set.of(WarmUpFeature.DNS), IoTransport.EPOLL, WarmUp.Pace.FAST, WarmUpTest::starvedAtOnce);
 
         assertThat(warmUp.run(NO_LIMIT)).isEqualTo(new WarmUp.Outcome.Finished());
         assertThat(warmUp.requests()).isGreaterThanOrEqualTo(12_800);
@@ -222,6 +223,19 @@ final class WarmUpTest {
         var warmUp = new WarmUp(Set.of(WarmUpFeature.HTTP), IoTransport.EPOLL, WarmUp.Pace.FAST);
 
         assertThat(warmUp.run(Duration.ZERO)).isEqualTo(new WarmUp.Outcome.TimedOut());
+    }
+
+    @Test
+    void aGentleWarmUpWithoutCpuEndsAfterOneWindow() throws Exception {
+        var warmUp =
+                new WarmUp(Set.of(WarmUpFeature.DNS), IoTransport.EPOLL, WarmUp.Pace.GENTLE, WarmUpTest::starvedAtOnce);
+
+        assertThat(warmUp.run(NO_LIMIT)).isEqualTo(new WarmUp.Outcome.Starved());
+        assertThat(warmUp.requests()).isEqualTo(WarmUpTraffic.ROUND);
+    }
+
+    private static StarvationDetector starvedAtOnce() {
+        return new StarvationDetector(Duration.ofNanos(1), () -> Duration.ZERO);
     }
 
     @Test
