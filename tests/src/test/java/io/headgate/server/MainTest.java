@@ -1,18 +1,23 @@
 package io.headgate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -171,6 +176,30 @@ final class MainTest {
     void anAcceptedFileIsSummedUp() {
         assertThat(Run.of("check", ACCEPTED))
                 .isEqualTo(new Run(0, ACCEPTED + ": 1 listener, 1 host, 2 routes, 1 pool, 2 endpoints\n", ""));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "listeners: { web: { bind: '127.0.0.1:8080' } }\nhosts: { '*': { routes: [{ respond: { body: a } }] } }",
+                "node: { name: a }\nstore: { endpoints: ['127.0.0.1:2379'] }"
+            })
+    void aPipeIsCheckedLikeAFile(String text, @TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("file"), text);
+        Run expected = Run.of("check", file.toString());
+        assertThat(expected.exitCode()).as(expected.err()).isZero();
+        Files.delete(file);
+        assertThat(new ProcessBuilder("mkfifo", file.toString()).start().waitFor())
+                .isZero();
+        Thread.ofPlatform().daemon().start(new FutureTask<>(() -> Files.writeString(file, text)));
+
+        assertThat(assertTimeoutPreemptively(Duration.ofMinutes(1), () -> Run.of("check", file.toString())))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void aDeviceWithoutDataIsNotCalledAnEmptyFile() {
+        assertThat(Run.of("check", "/dev/null").err()).contains("has no data left (expected: a regular file)");
     }
 
     @Test

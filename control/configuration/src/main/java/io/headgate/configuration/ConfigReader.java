@@ -62,10 +62,13 @@ public final class ConfigReader {
             Path file, ExposurePolicy policy, Scope scope, Consumer<Path> opening, ConfigCache accepted) {
         String name = file.toString();
         opening.accept(file);
-        return attempt(
-                name,
-                accepted,
-                () -> readFile(file, policy, scope, ReferencedFiles.Missing.REFUSED, opening, accepted));
+        return attempt(name, accepted, () -> {
+            var problems = new ProblemCollector();
+            String text = YamlReader.text(file, problems);
+            return text == null
+                    ? new ConfigResult.Invalid(problems.sorted())
+                    : readText(file, text, policy, scope, ReferencedFiles.Missing.REFUSED, opening, accepted);
+        });
     }
 
     /** Reads a text in place of the content of {@code file}. */
@@ -79,21 +82,6 @@ public final class ConfigReader {
         });
     }
 
-    /** Reads a file to which a {@link ConfigOverlay} adds, and which therefore needs no listeners. */
-    public static ConfigResult readForOverlay(Path file) {
-        return read(file, ExposurePolicy.of(file), Scope.BASE, _ -> {}, new ConfigCache());
-    }
-
-    /** Reads a file that other machines will serve. A missing file that it refers to is only a warning. */
-    public static ConfigResult readShared(Path file, Scope scope) {
-        var cache = new ConfigCache();
-        return attempt(
-                file.toString(),
-                cache,
-                () -> readFile(
-                        file, ExposurePolicy.of(file), scope, ReferencedFiles.Missing.ELSEWHERE, _ -> {}, cache));
-    }
-
     /** Returns a configuration without listeners in which every setting has its default. */
     static ConfigResult readDefaults() {
         var problems = new ProblemCollector();
@@ -101,8 +89,23 @@ public final class ConfigReader {
         return read(YamlReader.read("defaults", "{}", problems), files, Scope.BASE, problems);
     }
 
-    private static ConfigResult readFile(
+    /**
+     * Validates the text that has been read from {@code file}, which may be a pipe.
+     *
+     * @param isShared whether other machines will serve it; a missing file that it refers to is then only a warning
+     */
+    public static ConfigResult check(Path file, String text, Scope scope, boolean isShared) {
+        var cache = new ConfigCache();
+        var missing = isShared ? ReferencedFiles.Missing.ELSEWHERE : ReferencedFiles.Missing.REFUSED;
+        return attempt(
+                file.toString(),
+                cache,
+                () -> readText(file, text, ExposurePolicy.of(file), scope, missing, _ -> {}, cache));
+    }
+
+    private static ConfigResult readText(
             Path file,
+            String text,
             ExposurePolicy policy,
             Scope scope,
             ReferencedFiles.Missing missing,
@@ -111,7 +114,7 @@ public final class ConfigReader {
         var problems = new ProblemCollector();
         // Files are missing elsewhere only for a configuration that is going to be shared.
         var environment = missing == ReferencedFiles.Missing.ELSEWHERE ? EnvironmentTag.REJECT : EnvironmentTag.EXPAND;
-        YamlNode root = YamlReader.read(file, environment, problems);
+        YamlNode root = YamlReader.read(file.toString(), text, environment, problems);
         var files = new ReferencedFiles(
                 folderOf(file),
                 Instant.now(),

@@ -136,7 +136,7 @@ class NodeFileTest {
                 hosts: { "*": { routes: [{ respond: { status: 200 } }] } }
                 member: { backups: { interval: 1h, directory: www } }
                 """);
-        ConfigResult result = ConfigReader.readShared(file, Scope.COMPLETE);
+        ConfigResult result = ConfigReader.check(file, Files.readString(file), Scope.COMPLETE, /* isShared= */ true);
         assertThat(result).isInstanceOf(ConfigResult.Invalid.class);
         assertThat(result.toString()).contains("this key belongs in a node file");
     }

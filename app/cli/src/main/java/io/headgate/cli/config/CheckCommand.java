@@ -1,5 +1,6 @@
 package io.headgate.cli.config;
 
+import io.headgate.base.Attempt;
 import io.headgate.component.config.NodeFile;
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
@@ -8,14 +9,18 @@ import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.read.TopLevelReader.Scope;
 import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.configuration.yaml.ConfigProblem.Severity;
+import io.headgate.configuration.yaml.ProblemCollector;
+import io.headgate.configuration.yaml.SourcePosition;
+import io.headgate.configuration.yaml.YamlReader;
 import io.headgate.proxy.io.FileDescriptorGuard;
 import io.headgate.telemetry.DisplayText;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -39,7 +44,10 @@ public final class CheckCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(arity = "1..*", paramLabel = "FILE", description = "Files to validate. Each is validated separately.")
+    @Parameters(
+            arity = "1..*",
+            paramLabel = "FILE",
+            description = "Files or pipes to validate. Each is validated separately.")
     private List<Path> files = List.of();
 
     @Option(
@@ -63,7 +71,12 @@ public final class CheckCommand implements Callable<Integer> {
         boolean lacksFiles = false;
         PrintWriter out = spec.commandLine().getOut();
         for (Path file : files) {
-            switch (NodeFile.read(file).orElse(null)) {
+            // Read only once, because the file may be a pipe.
+            String text = text(file, problems);
+            if (text == null) {
+                continue;
+            }
+            switch (NodeFile.read(file, text, _ -> {}).orElse(null)) {
                 case NodeFile.Result.Valid(var node, var warnings) -> {
                     problems.addAll(warnings);
                     if (output == Output.TEXT) {
@@ -77,7 +90,7 @@ public final class CheckCommand implements Callable<Integer> {
                 }
                 case null -> {}
             }
-            switch (isShared ? readShared(file) : read(file)) {
+            switch (ConfigReader.check(file, text, scope(), isShared)) {
                 case ConfigResult.Valid(var configuration, var warnings) -> {
                     problems.addAll(warnings);
                     warnOfShortage(configuration, problems);
@@ -91,7 +104,7 @@ public final class CheckCommand implements Callable<Integer> {
                 }
                 case ConfigResult.Invalid(var found) -> {
                     problems.addAll(found);
-                    lacksFiles |= !isShared && lacksFiles(file, found);
+                    lacksFiles |= !isShared && lacksFiles(file, text, found);
                 }
             }
         }
@@ -105,23 +118,33 @@ public final class CheckCommand implements Callable<Integer> {
         return refused ? CommandLine.ExitCode.SOFTWARE : CommandLine.ExitCode.OK;
     }
 
-    private ConfigResult read(Path file) {
-        return isForKubernetes ? ConfigReader.readForOverlay(file) : ConfigReader.read(file);
+    /** Returns null after adding the reason to {@code problems}. */
+    private static @Nullable String text(Path file, List<ConfigProblem> problems) {
+        var unreadable = new ProblemCollector();
+        String text = switch (Attempt.at(() -> Optional.ofNullable(YamlReader.text(file, unreadable)))) {
+            case Attempt.Made<Optional<String>>(var read) -> read.orElse(null);
+            case Attempt.Failed<Optional<String>>(var why) -> {
+                unreadable.error(ConfigProblem.Kind.FILE, SourcePosition.wholeFile(file.toString()), "", why);
+                yield null;
+            }
+        };
+        problems.addAll(unreadable.sorted());
+        return text;
     }
 
-    private ConfigResult readShared(Path file) {
-        return ConfigReader.readShared(file, isForKubernetes ? Scope.BASE : Scope.COMPLETE);
+    private Scope scope() {
+        return isForKubernetes ? Scope.BASE : Scope.COMPLETE;
     }
 
     /** Returns whether {@code --shared} would turn one of the errors into a warning. */
-    private boolean lacksFiles(Path file, List<ConfigProblem> problems) {
+    private boolean lacksFiles(Path file, String text, List<ConfigProblem> problems) {
         List<ConfigProblem> errors = problems.stream()
                 .filter(problem -> problem.kind() == ConfigProblem.Kind.FILE && problem.severity() == Severity.ERROR)
                 .toList();
-        // A pipe cannot be read twice.
         return !errors.isEmpty()
-                && Files.isRegularFile(file)
-                && !(readShared(file) instanceof ConfigResult.Invalid(var left) && left.containsAll(errors));
+                && !(ConfigReader.check(file, text, scope(), /* isShared= */ true)
+                                instanceof ConfigResult.Invalid(var left)
+                        && left.containsAll(errors));
     }
 
     /** Warns of too few file descriptors. This is not an error, because the serving process may have another limit. */

@@ -175,7 +175,12 @@ public record NodeFile(
         } catch (IOException _) {
             return Optional.empty();
         }
-        if (!text.contains(STORE) && !text.contains(MEMBER)) {
+        return read(file, text, opening);
+    }
+
+    /** Like {@link #read(Path, Consumer)}, for a file whose text has already been read. */
+    public static Optional<Result> read(Path file, String text, Consumer<Path> opening) {
+        if (text.length() > MAX_BYTES || !(text.contains(STORE) || text.contains(MEMBER))) {
             return Optional.empty();
         }
         var problems = new ProblemCollector();

@@ -114,13 +114,8 @@ public final class YamlReader {
 
     /** As {@link #read(String, String, ProblemCollector)}, from a file. */
     public static @Nullable YamlNode read(Path file, ProblemCollector problems) {
-        return read(file, EnvironmentTag.REJECT, problems);
-    }
-
-    /** As above, for a file that may refer to environment variables. */
-    public static @Nullable YamlNode read(Path file, EnvironmentTag environment, ProblemCollector problems) {
         String text = text(file, problems);
-        return text == null ? null : read(file.toString(), text, environment, problems);
+        return text == null ? null : read(file.toString(), text, problems);
     }
 
     /** Returns the text of a configuration file, or null after recording why it cannot be read. */
@@ -129,7 +124,12 @@ public final class YamlReader {
         try {
             long bytes = Files.size(file);
             if (bytes <= MAX_CHARACTERS) {
-                return TextFile.read(file);
+                String text = TextFile.read(file);
+                if (text.isEmpty() && !Files.isRegularFile(file)) {
+                    unreadable(name, "this pipe or device has no data left (expected: a regular file)", problems);
+                    return null;
+                }
+                return text;
             }
             unreadable(
                     name,

@@ -173,7 +173,9 @@ class MeasuredMapConfigTest {
         String shared =
                 FRONT.replace("{ tls: local,", "{").replace("https }", "https, certificates: [{ cert: a.pem }] }");
         Path file = Files.writeString(directory.resolve("front.yaml"), shared);
-        assertThat(world(ConfigReader.readShared(file, Scope.COMPLETE)).map().liveName())
+        assertThat(world(ConfigReader.check(file, Files.readString(file), Scope.COMPLETE, /* isShared= */ true))
+                        .map()
+                        .liveName())
                 .isEqualTo("world");
     }
 }

@@ -124,7 +124,7 @@ final class EnvironmentTagTest {
                 .map(member -> ConfigObjects.text(member.value()))
                 .anyMatch(json -> json.contains("\"!env in ${PATH}\""));
 
-        assertThat(errors(ConfigReader.readShared(file, Scope.COMPLETE)))
+        assertThat(errors(ConfigReader.check(file, Files.readString(file), Scope.COMPLETE, /* isShared= */ true)))
                 .singleElement()
                 .asString()
                 .contains(rejection);
