@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** Tests the JVM options and AOT caches that both launchers select, such as those of the {@code store} commands. */
 @Tag("slow")
@@ -96,6 +97,20 @@ final class StoreOptionsTest {
 
         assertThat(run("bin/headgate", "run")).contains("-XX:AOTCache=" + home.resolve("lib/proxy-1.aot"));
         assertThat(Files.readAllLines(home.resolve("lib/store-1.aot"))).endsWith("store", "--seconds", "90");
+    }
+
+    @ParameterizedTest
+    @FieldSource("CACHES")
+    void aDamagedCacheOfThePackageIsReplaced(String damaged) throws Exception {
+        install();
+        for (String cache : CACHES) {
+            write("lib/aot/" + cache + ".aot", "");
+        }
+        write("jdk/bin/java", JAVA + "case $* in *+VerifySharedSpaces*/aot/" + damaged + ".aot*) exit 1 ;; esac\n");
+
+        run("bin/headgate", "--make-cache");
+
+        assertThat(home.resolve("lib/" + damaged + "-1.aot")).exists();
     }
 
     @Test
@@ -183,6 +198,7 @@ final class StoreOptionsTest {
                             "@" + MadePackages.ROOT.resolve("release/store-options"),
                             collector,
                             "-Xmx64m",
+                            "-XX:-AOTCompileEagerly",
                             "-version")
                     .ok();
             assertThat(output).as(collector).doesNotContainIgnoringCase("warning");
@@ -245,6 +261,15 @@ final class StoreOptionsTest {
                 .contains(cache.apply("proxy"));
         assertThat(run(launcher, "run", "--workers", "2", "a node.yaml")).contains(cache.apply("node"));
         assertThat(run(launcher, "run", "member.yaml")).contains(cache.apply("node"));
+        for (String text : List.of(
+                "# a: b\n---\n  node: { name: a }\n  store: {}\n",
+                "{\n\t\"node\": {},\n\t\"member\" : {}\n}",
+                "{\"node\":{},\"store\":{}}")) {
+            write("other", text);
+            assertThat(run(launcher, "run", "other")).as(text).contains(cache.apply("node"));
+        }
+        write("other", "{\n  \"pools\": {\n    \"store\": {}\n  }\n}");
+        assertThat(run(launcher, "run", "other")).contains(cache.apply("proxy"));
         assertThat(run(launcher, "demo")).contains(cache.apply("node"));
         assertThat(run(launcher, "check", "member.yaml")).contains(cache.apply("cli"), "-XX:TieredStopAtLevel=1");
         assertThat(run(launcher)).doesNotContain(storeOptions, "").contains(cache.apply("cli"));
