@@ -434,15 +434,16 @@ final class ListenSocketFactory {
 
     static ServerBootstrap withSocketOptions(IoTransport transport, boolean isUnixSocket) {
         ServerBootstrap bootstrap = new ServerBootstrap().option(ChannelOption.AUTO_READ, false);
-        if (transport == IoTransport.EPOLL) {
-            bootstrap.option(ChannelOption.RECVBUF_ALLOCATOR, new AcceptBatch());
-        }
         if (isUnixSocket) {
+            // All workers share its queue, so batches would distribute a burst unevenly.
             return bootstrap;
         }
         bootstrap.option(ChannelOption.SO_BACKLOG, ACCEPT_BACKLOG).option(ChannelOption.SO_REUSEADDR, true);
         switch (transport) {
-            case EPOLL -> bootstrap.option(EpollChannelOption.SO_REUSEPORT, true);
+            case EPOLL ->
+                bootstrap
+                        .option(EpollChannelOption.SO_REUSEPORT, true)
+                        .option(ChannelOption.RECVBUF_ALLOCATOR, new AcceptBatch());
             case IO_URING -> bootstrap.option(IoUringChannelOption.SO_REUSEPORT, true);
             // Lets a reload bind the new socket of a port before it closes the old one.
             case NIO, AUTO -> {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.headgate.proxy.io.AcceptBatch;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.testkit.FreePorts;
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelOption;
 import java.io.IOException;
 import java.net.BindException;
@@ -16,11 +15,10 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.StandardSocketOptions;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 final class ListenSocketFactoryTest {
     private final InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
@@ -33,14 +31,18 @@ final class ListenSocketFactoryTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
+    @Test
     @EnabledOnOs(OS.LINUX)
-    void anEpollListenerAcceptsInBatches(boolean isUnixSocket) {
-        ServerBootstrap bootstrap = ListenSocketFactory.withSocketOptions(IoTransport.EPOLL, isUnixSocket);
-
-        assertThat(bootstrap.config().options().get(ChannelOption.RECVBUF_ALLOCATOR))
+    void aWorkerAcceptsInBatchesOnlyFromAQueueOfItsOwn() {
+        assertThat(options(/* isUnixSocket= */ false).get(ChannelOption.RECVBUF_ALLOCATOR))
                 .isInstanceOf(AcceptBatch.class);
+        assertThat(options(/* isUnixSocket= */ true)).doesNotContainKey(ChannelOption.RECVBUF_ALLOCATOR);
+    }
+
+    private static Map<ChannelOption<?>, Object> options(boolean isUnixSocket) {
+        return ListenSocketFactory.withSocketOptions(IoTransport.EPOLL, isUnixSocket)
+                .config()
+                .options();
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.headgate.proxy.http2.Http2DownstreamConnection;
 import io.headgate.proxy.io.DepartedClientDetector;
 import io.headgate.proxy.io.HalfClose;
 import io.headgate.proxy.io.TimerWheel;
+import io.headgate.proxy.io.TransferBuffers;
 import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.LocalResponse;
@@ -838,7 +839,7 @@ public final class Http1Downstream extends ChannelInboundHandlerAdapter
 
     @Override
     public boolean writable() {
-        return requireContext().channel().isWritable();
+        return TransferBuffers.OF_PROCESS.isWritable(requireContext().channel());
     }
 
     @Override

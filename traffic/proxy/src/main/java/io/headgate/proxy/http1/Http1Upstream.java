@@ -7,6 +7,7 @@ import io.headgate.http.Trailers;
 import io.headgate.proxy.io.HalfClose;
 import io.headgate.proxy.io.HttpChannelOptions;
 import io.headgate.proxy.io.TimerWheel;
+import io.headgate.proxy.io.TransferBuffers;
 import io.headgate.proxy.upstream.AttemptFailure;
 import io.headgate.proxy.upstream.ConnectionSet;
 import io.headgate.proxy.upstream.ExclusiveConnection;
@@ -241,7 +242,8 @@ public final class Http1Upstream extends ChannelInboundHandlerAdapter
     public boolean writable() {
         // After the output has shut down, the upload is discarded instead of paused, because many clients send the
         // whole request before they read the response.
-        return outputEnded || requireContext().channel().isWritable();
+        return outputEnded
+                || TransferBuffers.OF_PROCESS.isWritable(requireContext().channel());
     }
 
     @Override

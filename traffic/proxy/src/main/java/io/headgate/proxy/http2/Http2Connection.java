@@ -2,6 +2,7 @@ package io.headgate.proxy.http2;
 
 import io.headgate.http.HpackDecoder;
 import io.headgate.http.HpackEncoder;
+import io.headgate.proxy.io.TransferBuffers;
 import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
@@ -222,7 +223,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
     }
 
     boolean writable() {
-        return requireContext().channel().isWritable();
+        return TransferBuffers.OF_PROCESS.isWritable(requireContext().channel());
     }
 
     /** Returns whether either side has closed the connection. */
