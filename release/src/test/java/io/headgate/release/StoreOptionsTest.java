@@ -152,6 +152,17 @@ final class StoreOptionsTest {
     }
 
     @Test
+    void aNodeWithLittleMemoryStartsSmall() throws Exception {
+        copy("release/find-java", "find-java");
+        String script = ". ./find-java; has_little_memory() { true; }; try_java jdk java; select_compiler_options run;"
+                + " echo $compiler_options";
+
+        assertThat(Shell.run(home, Map.of(), List.of("sh", "-euc", script)).ok())
+                .contains("-Xms24m", "-XX:CICompilerCount=2")
+                .doesNotContain("AOTCompileEagerly");
+    }
+
+    @Test
     void theBuildGetsAHomeAndNoSecondCollector() throws Exception {
         checkOut();
         copy(".mvn/environment", ".mvn/environment");

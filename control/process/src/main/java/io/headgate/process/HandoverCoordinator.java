@@ -141,8 +141,12 @@ public final class HandoverCoordinator {
         try (var attempt = new Attempt(isWarmUpAllowed, say)) {
             var handover = new HandoverStateMachine(node.hasMember());
             attempt.carryOut(handover, handover.begin(System.nanoTime()));
+            CgroupMemory memory = CgroupMemory.ofThisProcess();
             while (!handover.isOver()) {
                 Input input = isStopped ? new Input.Stopped() : attempt.next();
+                if (input instanceof Input.Tick && handover.state() == HandoverStateMachine.State.STARTING) {
+                    input = tickUnlessShortOf(memory);
+                }
                 attempt.carryOut(handover, handover.step(input, System.nanoTime()));
             }
             String notAccepted = node.whyNotAccepted();
@@ -150,6 +154,14 @@ public final class HandoverCoordinator {
                     ? attempt.problem
                     : "the new process has taken over with the last accepted configuration, because " + notAccepted;
         }
+    }
+
+    private static Input tickUnlessShortOf(CgroupMemory memory) {
+        String shortage = memory.shortage();
+        return shortage == null
+                ? new Input.Tick()
+                : new Input.Failed("there is too little memory for two processes: " + shortage
+                        + ". Raise the limit, or restart the node instead.");
     }
 
     private void awaitPendingChange(Consumer<String> say) {
@@ -318,7 +330,9 @@ public final class HandoverCoordinator {
                 case Effect.GiveUp(var why) -> {
                     problem = why;
                     node.keepServing();
-                    events.publish(NodeEvent.Kind.PROBLEM, "handover failed, this process keeps serving: " + why);
+                    events.publish(
+                            NodeEvent.Kind.PROBLEM,
+                            "handover failed" + (isStopped ? ": " : ", this process keeps serving: ") + why);
                     manager.ready("serving; a handover failed: " + why);
                 }
             }
