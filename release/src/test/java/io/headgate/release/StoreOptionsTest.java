@@ -186,6 +186,19 @@ final class StoreOptionsTest {
     }
 
     @Test
+    void everyUserCanReadTheCaches() throws Exception {
+        install();
+        Map<String, String> environment =
+                Map.of("HEADGATE_JAVA_HOME", home.resolve("jdk").toString());
+
+        Shell.run(home, environment, List.of("sh", "-c", "umask 077; bin/headgate --make-cache"))
+                .ok();
+
+        assertThat(Files.getPosixFilePermissions(home.resolve("lib/proxy-1.aot")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-r--r--"));
+    }
+
+    @Test
     void aMistypedTrainingTimeKeepsTheCaches() throws Exception {
         install();
         run("bin/headgate", "--make-cache");
