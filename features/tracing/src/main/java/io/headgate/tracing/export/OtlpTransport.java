@@ -20,10 +20,13 @@ interface OtlpTransport extends AutoCloseable {
 
     /** Returns a gzip stream at the fastest level. Spans are repetitive, so higher ones gain little. */
     static OutputStream gzip(OutputStream out) throws IOException {
-        return new GZIPOutputStream(out, 1 << 14) {
-            {
+        // Not anonymous: the line numbers of a generated constructor would differ with and without Error Prone.
+        final class FastGzip extends GZIPOutputStream {
+            FastGzip(OutputStream to) throws IOException {
+                super(to, 1 << 14);
                 def.setLevel(Deflater.BEST_SPEED);
             }
-        };
+        }
+        return new FastGzip(out);
     }
 }

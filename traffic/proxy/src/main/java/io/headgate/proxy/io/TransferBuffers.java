@@ -62,29 +62,31 @@ public final class TransferBuffers {
     private final class Reads extends DefaultMaxMessagesRecvByteBufAllocator {
         @Override
         public ExtendedHandle newHandle() {
-            return new MaxMessageHandle() {
-                private final AdaptiveCalculator size =
-                        new AdaptiveCalculator(MIN_READ_BYTES, FIRST_READ_BYTES, MAX_READ_BYTES);
+            return new OfChannel();
+        }
 
-                @Override
-                public int guess() {
-                    int bytes = size.nextSize();
-                    return bytes > SMALL_BYTES && isMemoryScarce.getAsBoolean() ? SMALL_BYTES : bytes;
-                }
+        private final class OfChannel extends MaxMessageHandle {
+            private final AdaptiveCalculator size =
+                    new AdaptiveCalculator(MIN_READ_BYTES, FIRST_READ_BYTES, MAX_READ_BYTES);
 
-                @Override
-                public void lastBytesRead(int bytes) {
-                    if (bytes == attemptedBytesRead()) {
-                        size.record(bytes);
-                    }
-                    super.lastBytesRead(bytes);
-                }
+            @Override
+            public int guess() {
+                int bytes = size.nextSize();
+                return bytes > SMALL_BYTES && isMemoryScarce.getAsBoolean() ? SMALL_BYTES : bytes;
+            }
 
-                @Override
-                public void readComplete() {
-                    size.record(totalBytesRead());
+            @Override
+            public void lastBytesRead(int bytes) {
+                if (bytes == attemptedBytesRead()) {
+                    size.record(bytes);
                 }
-            };
+                super.lastBytesRead(bytes);
+            }
+
+            @Override
+            public void readComplete() {
+                size.record(totalBytesRead());
+            }
         }
     }
 }
