@@ -57,12 +57,12 @@ final class CgroupMemory {
         }
     }
 
-    /** Describes the limit that is nearly reached, or returns null if there is none. */
+    /** Describes a limit that {@code moreBytes} would nearly reach, or returns null if there is none. */
     @Nullable
-    String shortage() {
+    String shortage(long moreBytes) {
         for (Limit limit : limits) {
             long usedBytes = sum(limit.group().resolve("memory.stat"), limit.counters());
-            if (usedBytes > limit.bytes() - RESERVE_BYTES) {
+            if (usedBytes + moreBytes > limit.bytes() - RESERVE_BYTES) {
                 return "%s uses %s of %s MiB".formatted(limit.group(), usedBytes >> 20, limit.bytes() >> 20);
             }
         }

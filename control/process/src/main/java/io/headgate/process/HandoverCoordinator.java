@@ -39,6 +39,9 @@ public final class HandoverCoordinator {
 
     private static final long PROGRESS_SECONDS = 5;
 
+    /** The anonymous memory of a proxy with TLS at the peak of its warm-up. */
+    private static final long WARM_UP_BYTES = 136L << 20;
+
     /** With the longest warm-up, this stays below the ten minutes that the packaged unit allows for a reload. */
     private static final Duration PENDING_CHANGE_TIMEOUT = Duration.ofMinutes(3);
 
@@ -138,10 +141,10 @@ public final class HandoverCoordinator {
         }
         manager.reloading("handing over to a new process", System.nanoTime());
         awaitPendingChange(say);
-        try (var attempt = new Attempt(isWarmUpAllowed, say)) {
+        CgroupMemory memory = CgroupMemory.ofThisProcess();
+        try (var attempt = new Attempt(isWarmUpAllowed && hasRoomForWarmUp(memory, say), say)) {
             var handover = new HandoverStateMachine(node.hasMember());
             attempt.carryOut(handover, handover.begin(System.nanoTime()));
-            CgroupMemory memory = CgroupMemory.ofThisProcess();
             while (!handover.isOver()) {
                 Input input = isStopped ? new Input.Stopped() : attempt.next();
                 if (input instanceof Input.Tick && handover.state() == HandoverStateMachine.State.STARTING) {
@@ -156,8 +159,16 @@ public final class HandoverCoordinator {
         }
     }
 
+    private static boolean hasRoomForWarmUp(CgroupMemory memory, Consumer<String> say) {
+        String shortage = memory.shortage(WARM_UP_BYTES);
+        if (shortage != null) {
+            say.accept("there is too little memory for a warm-up: " + shortage);
+        }
+        return shortage == null;
+    }
+
     private static Input tickUnlessShortOf(CgroupMemory memory) {
-        String shortage = memory.shortage();
+        String shortage = memory.shortage(/* moreBytes= */ 0);
         return shortage == null
                 ? new Input.Tick()
                 : new Input.Failed("there is too little memory for two processes: " + shortage

@@ -29,25 +29,26 @@ final class CgroupMemoryTest {
         CgroupMemory memory = memory();
 
         write(group + "/memory.stat", others + anon + " " + (230 << 20) + "\n");
-        assertThat(memory.shortage()).isNull();
+        assertThat(memory.shortage(0)).isNull();
+        assertThat(memory.shortage(1)).endsWith(" uses 232 of 256 MiB");
 
         write(group + "/memory.stat", others + anon + " " + (231 << 20) + "\n");
-        assertThat(memory.shortage()).isEqualTo(root.resolve(group) + " uses 233 of 256 MiB");
+        assertThat(memory.shortage(0)).isEqualTo(root.resolve(group) + " uses 233 of 256 MiB");
     }
 
     @Test
     void thereIsNoShortageWithoutALimitOrWithSwap() throws IOException {
-        assertThat(memory().shortage()).as("without cgroups").isNull();
+        assertThat(memory().shortage(0)).as("without cgroups").isNull();
         write("proc/self/cgroup", "0::/\n");
         write("mount/memory.stat", "anon " + (255 << 20) + "\n");
         write("mount/memory.max", "max\n");
-        assertThat(memory().shortage()).isNull();
+        assertThat(memory().shortage(0)).isNull();
 
         write("mount/memory.max", (256 << 20) + "\n");
         write("proc/meminfo", "MemFree:    100 kB\nSwapFree:     0 kB\n");
-        assertThat(memory().shortage()).isNotNull();
+        assertThat(memory().shortage(0)).isNotNull();
         write("proc/meminfo", "MemFree:    100 kB\nSwapFree:  1000 kB\n");
-        assertThat(memory().shortage()).isNull();
+        assertThat(memory().shortage(0)).isNull();
     }
 
     private CgroupMemory memory() {
