@@ -80,6 +80,11 @@ public record HeadgateBuild(String name, Path root, String arguments) implements
                 .reduce("", (_, last) -> last);
     }
 
+    /** Returns this build with a JVM option, which its own arguments can override. */
+    public HeadgateBuild withDefault(String option) {
+        return new HeadgateBuild(name, root, (option + " " + arguments).strip());
+    }
+
     /** How to run the configuration in {@code file} with one worker. */
     public ServerLaunch launch(Path file) {
         return launch(List.of(file.toString(), "--workers", "1"));

@@ -78,7 +78,9 @@ public record HeadgateHttp(HeadgateBuild headgate, boolean isPlain, int workers)
                                         site.backendHttp2Port())
                         + queuedPool(site)
                         + tiedPool(site));
-        return headgate.launch(List.of(file.toString(), "--workers", Integer.toString(workers)));
+        // The cache of verified tokens grows with the heap. A large one would hold all tokens of jwt-uncached.
+        HeadgateBuild build = BenchTokens.areUsedAt(site) ? headgate.withDefault("-Xmx512m") : headgate;
+        return build.launch(List.of(file.toString(), "--workers", Integer.toString(workers)));
     }
 
     private String mutualTlsListener(ProxyEnvironment site) {
