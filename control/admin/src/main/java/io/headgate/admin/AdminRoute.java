@@ -4,6 +4,7 @@ import io.headgate.configuration.model.AdminRole;
 import io.headgate.configuration.yaml.DurationBounds;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -137,6 +138,6 @@ public record AdminRoute(
         List<String> usage = new ArrayList<>();
         parameters.forEach(parameter -> usage.add(
                 parameter.name() + ": " + parameter.form().words() + (parameter.isRequired() ? ", required" : "")));
-        return usage;
+        return Collections.unmodifiableList(usage);
     }
 }

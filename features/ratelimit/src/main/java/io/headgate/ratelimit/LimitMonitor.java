@@ -1,6 +1,7 @@
 package io.headgate.ratelimit;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +57,7 @@ final class LimitMonitor {
                 seen.counts = now;
             }
         });
-        return news;
+        return Collections.unmodifiableList(news);
     }
 
     private static void follow(String name, Seen seen, Counts now, List<LimitAlert> news) {

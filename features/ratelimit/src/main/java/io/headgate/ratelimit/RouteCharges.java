@@ -4,6 +4,7 @@ import io.headgate.configuration.model.RouteConfig;
 import io.headgate.proxy.filter.ExchangeListener;
 import io.headgate.proxy.filter.FilterContext;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -61,7 +62,7 @@ public final class RouteCharges {
                 names.addAll(receipt.limits);
             }
         }
-        return names;
+        return Collections.unmodifiableSet(names);
     }
 
     /** Records that the limits have counted the request. */

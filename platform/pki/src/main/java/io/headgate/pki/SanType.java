@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -90,7 +91,7 @@ public enum SanType {
         } catch (IllegalArgumentException _) {
             return List.of();
         }
-        return names;
+        return Collections.unmodifiableList(names);
     }
 
     /** Returns the text of a GeneralName, or null if its type has none. */

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -45,7 +46,7 @@ public record ProcessEntry(long pid, long parent, long session, long started) {
                 of(Long.parseLong(name)).ifPresent(all::add);
             }
         }
-        return all;
+        return Collections.unmodifiableList(all);
     }
 
     static Optional<ProcessEntry> of(long pid) {

@@ -1,6 +1,5 @@
 package io.headgate.history;
 
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -32,7 +31,7 @@ record CycleSearch(DependencyGraph graph) {
                 }
             }
         }
-        return new ArrayList<>(cycles);
+        return List.copyOf(cycles);
     }
 
     private static void addCycles(ForbiddenWalkGraph walks, Collection<Cycle> cycles) {

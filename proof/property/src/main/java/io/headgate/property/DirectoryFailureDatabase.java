@@ -12,6 +12,7 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
@@ -116,7 +117,7 @@ final class DirectoryFailureDatabase implements FailureDatabase {
             }
         }
         cases.sort((a, b) -> Trial.compareChoices(a.choices, b.choices));
-        return cases;
+        return Collections.unmodifiableList(cases);
     }
 
     private static List<Choice> read(Path file) throws IOException {

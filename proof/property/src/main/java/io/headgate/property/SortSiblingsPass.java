@@ -1,6 +1,7 @@
 package io.headgate.property;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
@@ -60,7 +61,7 @@ final class SortSiblingsPass implements ShrinkPass {
                 siblings.add(span);
             }
         }
-        return siblings;
+        return Collections.unmodifiableList(siblings);
     }
 
     private static List<Choice> arranged(Trial target, List<ChoiceSpan> siblings, List<List<Choice>> parts) {

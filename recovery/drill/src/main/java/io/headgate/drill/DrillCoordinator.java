@@ -441,7 +441,7 @@ public final class DrillCoordinator {
         } catch (ConfigRejectedException _) {
             // Without a configuration there are no hosts. The confirmation has warned about the database.
         }
-        return notes;
+        return Collections.unmodifiableList(notes);
     }
 
     private RunTimeline timeline(DrillRun run) {

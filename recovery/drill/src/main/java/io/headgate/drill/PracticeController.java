@@ -32,6 +32,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -131,7 +132,7 @@ public final class PracticeController implements SingletonController<PracticeCon
                 }
             }
         }
-        return decisions;
+        return Collections.unmodifiableList(decisions);
     }
 
     private void show(List<ReadinessStatus> now) {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -116,7 +117,7 @@ public record CopyDirectories(String name, Path folder) {
                 removed.add(copy.toString());
             }
         }
-        return removed;
+        return Collections.unmodifiableList(removed);
     }
 
     private List<Path> copies() {

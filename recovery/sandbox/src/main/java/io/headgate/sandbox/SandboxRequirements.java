@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +68,7 @@ final class SandboxRequirements {
         if (missing.isEmpty()) {
             tryOut(missing);
         }
-        return missing;
+        return Collections.unmodifiableList(missing);
     }
 
     private static boolean isThere(String program) {

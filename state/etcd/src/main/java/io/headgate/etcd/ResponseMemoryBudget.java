@@ -3,6 +3,7 @@ package io.headgate.etcd;
 import java.net.SocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -143,7 +144,7 @@ final class ResponseMemoryBudget {
                 isFirst &= isSmall;
             }
         }
-        return entering;
+        return Collections.unmodifiableList(entering);
     }
 
     /** Whether somebody waits. */
@@ -163,7 +164,7 @@ final class ResponseMemoryBudget {
                 slow.add(place.client);
             }
         }
-        return slow;
+        return Collections.unmodifiableList(slow);
     }
 
     /** What is taken. */

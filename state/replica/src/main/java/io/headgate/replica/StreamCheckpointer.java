@@ -16,6 +16,7 @@ import io.headgate.replica.protocol.MalformedDataException;
 import io.headgate.store.Unavailable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -100,7 +101,7 @@ final class StreamCheckpointer {
                 do {
                     chunks.add(stream.nextChunk());
                 } while (stream.hasMore() && (long) chunks.size() * AppliedStateCodec.CHUNK_BYTES < bytes);
-                return chunks;
+                return Collections.unmodifiableList(chunks);
             } catch (Unavailable _) {
                 return List.of();
             }

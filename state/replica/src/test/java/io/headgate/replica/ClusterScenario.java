@@ -11,6 +11,7 @@ import io.headgate.simulation.Scenario;
 import io.headgate.simulation.Terms;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -112,7 +113,7 @@ abstract class ClusterScenario<O, R> implements Scenario<ClusterMessage, O, R> {
             }
             members.add(running);
         }
-        return members;
+        return Collections.unmodifiableList(members);
     }
 
     private static boolean agree(List<Node<ClusterMessage>> nodes) {

@@ -6,6 +6,7 @@ import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -175,6 +176,6 @@ record ImportComparison(int requests, Authentication authentication) {
                 cases.addAll(cases(child));
             }
         }
-        return cases;
+        return Collections.unmodifiableList(cases);
     }
 }

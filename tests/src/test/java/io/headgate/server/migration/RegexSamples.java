@@ -1,6 +1,7 @@
 package io.headgate.server.migration;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
@@ -70,7 +71,7 @@ final class RegexSamples {
         if (!quantifier.group().startsWith("+")) {
             samples.add("");
         }
-        return samples;
+        return Collections.unmodifiableList(samples);
     }
 
     private List<String> atom() {

@@ -1,6 +1,7 @@
 package io.headgate.balance;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -143,7 +144,7 @@ public final class HealthCheckStateMachine {
         }
         sendIfDue(effects, nowNanos);
         effects.add(new Effect.WakeAt(probe == NO_PROBE ? nextNanos : deadlineNanos));
-        return effects;
+        return Collections.unmodifiableList(effects);
     }
 
     /** The current verdict. */

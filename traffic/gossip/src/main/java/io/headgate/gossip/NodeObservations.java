@@ -156,7 +156,7 @@ final class NodeObservations {
             after = part.getLast().version();
             missing = missing.subList(part.size(), missing.size());
         }
-        return parts;
+        return Collections.unmodifiableList(parts);
     }
 
     private List<Finding> newerThan(long version) {

@@ -14,6 +14,7 @@ import io.headgate.coordination.ReplicatedObject.Request;
 import io.headgate.coordination.SearchBounds;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -193,7 +194,7 @@ final class DefinedFinding implements ClaimFinding {
                     case TIMESTAMP -> "in timestamp order";
                     case ARRIVAL -> "in any causal order, and replicas may differ for ever";
                 });
-        return notes;
+        return Collections.unmodifiableList(notes);
     }
 
     private static String laterStates(Verdict.NotFound<ObjectState> notFound) {
@@ -281,7 +282,7 @@ final class DefinedFinding implements ClaimFinding {
                 .ifPresent(group ->
                         notes.add("Alternatively, order only these among themselves, for example through one leader: "
                                 + String.join(" and ", new TreeSet<>(group)) + "."));
-        return notes;
+        return Collections.unmodifiableList(notes);
     }
 
     private boolean isEnoughAmongThemselves(Set<String> group) {

@@ -4,6 +4,7 @@ import io.headgate.configuration.measured.MeasuredMapHosts;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.DnsMapConfig;
 import io.headgate.configuration.model.MeasuredMapConfig;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,6 @@ public record MeasuredMapSummary(MeasuredMapConfig config, List<String> hosts, b
                                 measured, hosts, !users.probeHosts().isEmpty()));
             }
         }
-        return maps;
+        return Collections.unmodifiableMap(maps);
     }
 }

@@ -6,6 +6,7 @@ import io.headgate.systables.TrafficKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -108,7 +109,7 @@ public final class RevisionAttention {
             examined += suspects.isEmpty() ? 0 : 1;
             blame(route, suspects, data, now).ifPresent(items::add);
         }
-        return items;
+        return Collections.unmodifiableList(items);
     }
 
     private static Optional<AttentionItem> blame(

@@ -27,6 +27,7 @@ import io.headgate.console.view.Formats;
 import io.headgate.console.view.PageBlock;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -254,7 +255,7 @@ record RouteProtection(PageRequest request, FleetSnapshot fleet) {
                         : Cell.of(clients.mode().word())
                                 .withNote("CAs from " + clients.ca()
                                         + (clients.crl() == null ? "" : ", CRLs from " + clients.crl()))));
-        return settings;
+        return Collections.unmodifiableList(settings);
     }
 
     private List<Setting> managed(HostConfig host) {

@@ -249,7 +249,7 @@ public final class KernelListeners implements NodeComponent {
             String pool = Objects.requireNonNull(of.pools().get(listener.name()));
             health.put(listener.name(), standing(feed, pool, listener.plan()));
         }
-        return health;
+        return Collections.unmodifiableMap(health);
     }
 
     /** How the kernel is to take the endpoints of a pool, in the plan's order. */
@@ -296,7 +296,7 @@ public final class KernelListeners implements NodeComponent {
                         tracked ? null : its == null ? 0 : its.bytes()));
             }
         }
-        return forwarded;
+        return Collections.unmodifiableList(forwarded);
     }
 
     @Override

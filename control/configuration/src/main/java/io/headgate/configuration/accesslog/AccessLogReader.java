@@ -18,6 +18,7 @@ import io.headgate.configuration.yaml.YamlValue.Named;
 import io.headgate.proxy.accesslog.LogEscape;
 import io.headgate.proxy.accesslog.LogTemplate;
 import io.headgate.proxy.template.Template;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -96,7 +97,7 @@ public final class AccessLogReader {
                 byName.put(host.routes().get(i).name(), logs);
             }
         }
-        return byName;
+        return Collections.unmodifiableMap(byName);
     }
 
     /** Reads the value of the key: {@code off}, a log, or a list of logs. Invalid ones are reported and left out. */

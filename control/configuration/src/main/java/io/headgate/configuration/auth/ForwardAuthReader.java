@@ -13,6 +13,7 @@ import io.headgate.configuration.yaml.YamlValue.Named;
 import io.headgate.proxy.template.Template;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -76,7 +77,7 @@ final class ForwardAuthReader {
                 copied.add(new CopiedHeader(name, source));
             }
         }
-        return copied;
+        return Collections.unmodifiableList(copied);
     }
 
     private static List<String> headers(YamlValue value) {

@@ -9,6 +9,7 @@ import io.headgate.configuration.yaml.YamlNode.Sequence;
 import io.headgate.telemetry.DisplayText;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -255,7 +256,7 @@ public record YamlValue(YamlNode node, String path, ProblemCollector problems) {
         for (YamlNode item : sequence.items()) {
             items.add(new YamlValue(item, path + "[" + items.size() + "]", problems));
         }
-        return items;
+        return Collections.unmodifiableList(items);
     }
 
     /** The entries of a mapping whose keys the author chooses; none when it is no mapping, which is recorded. */

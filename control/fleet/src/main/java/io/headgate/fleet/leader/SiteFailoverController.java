@@ -14,6 +14,7 @@ import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.membership.ServingState;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -101,7 +102,7 @@ public final class SiteFailoverController implements SingletonController<SiteFai
                             "returned: its gradual return is complete",
                             new ConfigChange.EndReturn(site.name(), complete)))));
         }
-        return decisions;
+        return Collections.unmodifiableList(decisions);
     }
 
     /** Returns the return that would start now; null if the site has none configured, or a node cannot read it. */

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +72,7 @@ record TierDirectory(Path root) {
         } catch (DirectoryIteratorException e) {
             throw new IOException(e);
         }
-        return names;
+        return Collections.unmodifiableList(names);
     }
 
     /** Writes a private file under a temporary name and renames it. Creates its directory, and syncs nothing. */

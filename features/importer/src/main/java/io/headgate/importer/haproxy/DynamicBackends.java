@@ -1,6 +1,7 @@
 package io.headgate.importer.haproxy;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -68,7 +69,7 @@ final class DynamicBackends {
         // A name that is no backend ends the search, and leaves the request to the default backend.
         String otherwise = testsResult ? "" : prefix + Objects.requireNonNullElse(lookup.group(5), "") + suffix;
         rules.add(to(otherwise, rule, rule.condition()));
-        return rules;
+        return Collections.unmodifiableList(rules);
     }
 
     private static List<Map.Entry<String, String>> backendNames(HaproxyFile file, String prefix, String suffix) {

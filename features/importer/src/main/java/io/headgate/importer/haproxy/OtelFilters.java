@@ -13,6 +13,7 @@ import io.headgate.importer.source.Ledger;
 import io.headgate.importer.source.SourceLine;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -201,7 +202,7 @@ final class OtelFilters {
                 default -> entry.unsupported("Headgate's spans have no events, links or baggage of your own.");
             }
         }
-        return lines;
+        return Collections.unmodifiableList(lines);
     }
 
     /** Marks a variable that the filter sets as unknown, so that a restriction which tests it is not dropped. */

@@ -116,7 +116,7 @@ record DeferredIfs(@Nullable DeferredIfs earlier, NginxDirective test, SymbolicR
                     new ConditionalRoute(conditions, null, new OutputMap()).match(),
                     position < 0 ? location : location.enter(tests.get(position))));
         }
-        return cases;
+        return Collections.unmodifiableList(cases);
     }
 
     private static boolean exclude(List<RequestCondition> these, List<RequestCondition> those) {

@@ -15,6 +15,7 @@ import io.headgate.importer.source.SourceLine;
 import io.headgate.importer.source.Verdict;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -95,7 +96,7 @@ public final class NginxImporter implements Importer {
         if (!sections.isEmpty()) {
             Stream.concat(main.children("server").stream(), main.children("location").stream())
                     .forEach(stray -> stray.entry().unsupported("Move it into the http or stream block."));
-            return sections;
+            return Collections.unmodifiableList(sections);
         }
         List<NginxDirective> children = main.children();
         List<NginxDirective> servers = main.children("server");

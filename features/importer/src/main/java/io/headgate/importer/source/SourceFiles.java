@@ -17,6 +17,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.regex.PatternSyntaxException;
 
@@ -177,6 +178,6 @@ public final class SourceFiles {
                 }
             }
         }
-        return children;
+        return Collections.unmodifiableList(children);
     }
 }

@@ -19,6 +19,7 @@ import io.headgate.kubernetes.settings.ControllerSettings;
 import io.headgate.kubernetes.values.ListenerBuilder;
 import io.headgate.kubernetes.values.RouteBuilder;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -175,7 +176,7 @@ final class PortListeners {
         if (!byHostname.containsKey(Hostnames.ANY)) {
             hosts.add(host(position, listenerName, Hostnames.ANY, List.of()));
         }
-        return hosts;
+        return Collections.unmodifiableList(hosts);
     }
 
     private static List<RouteConfig> inOrder(List<RouteRules> rules) {

@@ -5,6 +5,7 @@ import io.headgate.kubernetes.ingress.IngressNotices.Reason;
 import io.headgate.kubernetes.ingress.annotations.HostAnnotations;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -112,7 +113,7 @@ final class HostClaims {
             }
         }
         annotations.aliases().forEach(alias -> names.put(alias, Role.ALIAS));
-        return names;
+        return Collections.unmodifiableMap(names);
     }
 
     /** Reserves a free name for the namespace of the Ingress. The notice does not reveal another tenant's namespace. */

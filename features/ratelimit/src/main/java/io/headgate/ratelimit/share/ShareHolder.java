@@ -187,7 +187,7 @@ public final class ShareHolder {
             effects.add(use(nowNanos));
         }
         report(nowNanos, effects);
-        return effects;
+        return Collections.unmodifiableList(effects);
     }
 
     private boolean isHeld(long nowNanos) {

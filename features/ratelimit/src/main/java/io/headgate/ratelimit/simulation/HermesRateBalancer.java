@@ -1,6 +1,7 @@
 package io.headgate.ratelimit.simulation;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +66,7 @@ final class HermesRateBalancer {
         for (Consumer each : consumers) {
             rates.add(each.isBusy() ? busy.get(next++) : each.rate() - freed(each, minChange));
         }
-        return rates;
+        return Collections.unmodifiableList(rates);
     }
 
     /** Returns the rate to reclaim from a consumer that is not busy. */

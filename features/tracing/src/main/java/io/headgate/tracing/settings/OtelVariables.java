@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -110,7 +111,7 @@ final class OtelVariables {
             }
             pairs.put(key, value);
         }
-        return pairs;
+        return Collections.unmodifiableMap(pairs);
     }
 
     private static @Nullable String decode(String text) {

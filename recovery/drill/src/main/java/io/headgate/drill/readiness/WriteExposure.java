@@ -67,6 +67,6 @@ public final class WriteExposure {
                                 + "stop the database at " + from + " in a disaster"));
             }
         }
-        return found;
+        return Collections.unmodifiableList(found);
     }
 }

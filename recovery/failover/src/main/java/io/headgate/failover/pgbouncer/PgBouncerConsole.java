@@ -12,6 +12,7 @@ import io.headgate.failover.postgres.PostgresConnection.Row;
 import io.headgate.failover.postgres.PostgresNode;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -199,7 +200,7 @@ public record PgBouncerConsole(PgBouncerSpec pooler) {
             if (!isAdmin) {
                 problems.add(pooler.name() + " does not list " + pooler.login().user() + " in admin_users");
             }
-            return problems;
+            return Collections.unmodifiableList(problems);
         } catch (DataStoreException e) {
             return List.of(String.valueOf(e.getMessage()));
         }

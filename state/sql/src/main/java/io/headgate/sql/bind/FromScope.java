@@ -4,6 +4,7 @@ import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -53,7 +54,7 @@ final class FromScope {
         }
         var visible = new ArrayList<>(items);
         visible.removeIf(item -> item.lateral() != Lateral.NOT_NEEDED);
-        return visible;
+        return Collections.unmodifiableList(visible);
     }
 
     void replace(List<Item> others) {

@@ -231,7 +231,7 @@ public final class RowLocker {
                 skipped.add(Objects.requireNonNull(rows.get(next).key()));
             }
         }
-        return skipped;
+        return Collections.unmodifiableSet(skipped);
     }
 
     private void dependOnLocked(Bytes id, RowLockMode mode, boolean isNew, StoreView view) {

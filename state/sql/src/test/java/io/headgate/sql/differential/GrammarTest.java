@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -86,6 +87,6 @@ class GrammarTest {
             String inserted = i % 2 == 0 ? "" : sql.substring(other.start(), other.end());
             variants.add(sql.substring(0, removed.start()) + " " + inserted + " " + sql.substring(removed.end()));
         }
-        return variants;
+        return Collections.unmodifiableList(variants);
     }
 }

@@ -267,7 +267,7 @@ final class HealthTable<L> {
             progress.delivered = newest;
             progress.isCalled = false;
         }
-        return left;
+        return Collections.unmodifiableList(left);
     }
 
     /**

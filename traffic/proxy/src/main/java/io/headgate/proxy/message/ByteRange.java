@@ -1,6 +1,7 @@
 package io.headgate.proxy.message;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -52,7 +53,7 @@ public record ByteRange(long from, long to) {
                 return null;
             }
         }
-        return ranges;
+        return Collections.unmodifiableList(ranges);
     }
 
     private static ByteRange clamped(Matcher spec, long size) {

@@ -9,6 +9,7 @@ import io.headgate.member.backup.BackupRecord;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -55,7 +56,7 @@ final class BackupRules {
             }
         }
         found.add(coverage(cluster, recent));
-        return found;
+        return Collections.unmodifiableList(found);
     }
 
     private static String describe(BackupRecord record) {

@@ -10,6 +10,7 @@ import io.headgate.importer.source.SourceFiles;
 import io.headgate.importer.source.SourceLine;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -216,7 +217,7 @@ public final class NginxParser {
         if (nesting.shared() == null) {
             include.use();
         }
-        return directives;
+        return Collections.unmodifiableList(directives);
     }
 
     /** Whether the files of a pattern could restrict access to the servers that the import has. */

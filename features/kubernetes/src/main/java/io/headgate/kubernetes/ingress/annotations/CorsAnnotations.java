@@ -13,6 +13,7 @@ import io.headgate.configuration.filter.cors.OriginPattern;
 import io.headgate.kubernetes.values.ObjectValues;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BiFunction;
@@ -75,7 +76,7 @@ final class CorsAnnotations {
                 origins.add(origin);
             }
         }
-        return origins;
+        return Collections.unmodifiableList(origins);
     }
 
     private static List<String> tokens(AnnotationValue value, BiFunction<String, Locale, String> changeCase) {

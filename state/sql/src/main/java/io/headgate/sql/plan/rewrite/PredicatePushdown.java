@@ -8,6 +8,7 @@ import io.headgate.sql.logical.PlanVariable;
 import io.headgate.sql.logical.Plans;
 import io.headgate.sql.logical.SortKey;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -121,7 +122,7 @@ public final class PredicatePushdown {
                 pending.add(conjunct);
             }
         }
-        return moved;
+        return Collections.unmodifiableList(moved);
     }
 
     private boolean mayCopy(long nodes) {
