@@ -41,7 +41,7 @@ jobs:
       - uses: actions/setup-node@v5
         if: github.event_name == 'schedule'
         with:
-          node-version: 22
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

@@ -10,11 +10,11 @@
   <dependencies>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-etcd</artifactId><version>0.4.0-SNAPSHOT</version></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><version>0.4.0-SNAPSHOT</version><scope>test</scope></dependency>
-    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>6.1.2</version><scope>test</scope></dependency>
+    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>6.1.3</version><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>
-      <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.5.6</version></plugin>
+      <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version></plugin>
     </plugins>
   </build>
 </project>

@@ -54,7 +54,7 @@ record VerifyOptions(
             Exit code: 0 if everything passed, 1 if not, 2 for bad usage.
             """;
 
-    /** The long options of Maven 3.9. Any other is a typing error, for which Maven would print its own usage. */
+    /** The long options of Maven 3.10. Any other is a typing error, for which Maven would print its own usage. */
     private static final Set<String> MAVEN_OPTIONS = Set.of("""
             --also-make --also-make-dependents --batch-mode --builder --strict-checksums --lax-checksums --color
             --check-plugin-updates --define --errors --encrypt-master-password --encrypt-password --file --fail-at-end
@@ -62,6 +62,7 @@ record VerifyOptions(
             --log-file --legacy-local-repository --non-recursive --no-plugin-registry --no-plugin-updates
             --no-snapshot-updates --no-transfer-progress --offline --activate-profiles --projects --quiet
             --raw-streams --resume-from --settings --toolchains --threads --update-snapshots --update-plugins
+            --artifacts-update-policy --metadata-update-policy --update-artifacts --update-metadata
             --version --show-version --debug""".split("\\s", -1));
 
     /** How much is tested. */

@@ -60,8 +60,8 @@ record AnnotatedMachine(Object machine) {
         List<Method> conditions = Arrays.stream(precondition.value())
                 .map(name -> condition(rule, name))
                 .toList();
-        return () ->
-                conditions.stream().allMatch(condition -> (Boolean) ReflectionSupport.invokeMethod(condition, machine));
+        return () -> conditions.stream()
+                .allMatch(condition -> Boolean.TRUE.equals(ReflectionSupport.invokeMethod(condition, machine)));
     }
 
     private Method condition(Method rule, String name) {

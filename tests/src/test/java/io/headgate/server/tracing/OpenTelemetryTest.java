@@ -94,11 +94,6 @@ final class OpenTelemetryTest {
     private static Reply traced(SdkTracerProvider sdk, StubBackend.Request request) {
         var getter = new TextMapGetter<StubBackend.Request>() {
             @Override
-            public Iterable<String> keys(StubBackend.Request carrier) {
-                return carrier.headers().keySet();
-            }
-
-            @Override
             public @Nullable String get(StubBackend.@Nullable Request carrier, String key) {
                 return carrier == null ? null : carrier.header(key);
             }

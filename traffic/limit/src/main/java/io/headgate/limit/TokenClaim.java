@@ -156,7 +156,10 @@ public final class TokenClaim {
         TokenBuckets to = buckets();
         BucketAllowance.Terms terms = to.allowance().at(nowNanos);
         long back = Math.min(units, after - terms.full(terms.refilled(nowNanos)));
-        while (back > 0) {
+        if (back <= 0) {
+            return;
+        }
+        while (true) {
             long mark = to.mark(place);
             if (TokenBuckets.isMoving(mark) || !to.isOf(place, key) || to.move(place, mark, mark - back)) {
                 return;
