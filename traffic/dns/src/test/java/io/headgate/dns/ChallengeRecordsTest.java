@@ -56,7 +56,7 @@ class ChallengeRecordsTest {
         String asked = "_aCme-Challenge.SHOP.example.tEst.";
         Message response =
                 publishing(List.of("one", "two"), emptyZone(TestZones.APEX)).ask(asked, Type.TXT);
-        assertThat(answers(response)).containsExactly(asked + " 1 \"one\"", asked + " 1 \"two\"");
+        assertThat(answers(response)).containsExactly(asked + " 1 one", asked + " 1 two");
         assertThat(response.getHeader().getFlag(Flags.AA)).isTrue();
     }
 
@@ -64,11 +64,11 @@ class ChallengeRecordsTest {
     void theRecordsOfTheZoneAreKeptAndShareTheShortTtl() {
         ResponderFixture server = publishingIn(NAME + " 300 TXT a", NAME + " 300 TXT b", NAME + " 300 A 192.0.2.1");
         assertThat(answers(server.ask(NAME, Type.TXT)))
-                .containsExactlyInAnyOrder(NAME + " 1 \"a\"", NAME + " 1 \"b\"", NAME + " 1 \"one\"");
+                .containsExactlyInAnyOrder(NAME + " 1 a", NAME + " 1 b", NAME + " 1 one");
         assertThat(answers(server.ask(NAME, Type.A))).containsExactly(NAME + " 300 192.0.2.1");
         server.set(server.snapshot().withChallenges(Map.of()));
         assertThat(answers(server.ask(NAME, Type.TXT)))
-                .containsExactlyInAnyOrder(NAME + " 300 \"a\"", NAME + " 300 \"b\"");
+                .containsExactlyInAnyOrder(NAME + " 300 a", NAME + " 300 b");
     }
 
     @Test
@@ -86,13 +86,13 @@ class ChallengeRecordsTest {
         ResponderFixture server = publishingIn("*.example.test. 60 A 192.0.2.1", "*.example.test. 60 TXT spf");
         assertThat(answers(server.ask("shop.example.test.", Type.A))).hasSize(1);
         assertThat(answers(server.ask("www.shop.example.test.", Type.A))).hasSize(1);
-        assertThat(answers(server.ask(NAME, Type.TXT))).containsExactly(NAME + " 1 \"one\"");
+        assertThat(answers(server.ask(NAME, Type.TXT))).containsExactly(NAME + " 1 one");
     }
 
     @Test
     void aChallengeHidesAWildcardAliasAtItsOwnName() {
         ResponderFixture server = publishingIn("*.example.test. 60 CNAME cdn.other.test.");
-        assertThat(answers(server.ask(NAME, Type.TXT))).containsExactly(NAME + " 1 \"one\"");
+        assertThat(answers(server.ask(NAME, Type.TXT))).containsExactly(NAME + " 1 one");
         assertNoData(server.ask(NAME, Type.A));
         assertThat(answers(server.ask("shop.example.test.", Type.A))).hasSize(1);
     }
@@ -100,20 +100,20 @@ class ChallengeRecordsTest {
     @Test
     void theValueIsAtTheEndOfTheAliases() {
         assertThat(answers(publishingIn(NAME + " 60 CNAME a.b.example.test.").ask(NAME, Type.TXT)))
-                .containsExactly(NAME + " 60 a.b.example.test.", "a.b.example.test. 1 \"one\"");
+                .containsExactly(NAME + " 60 a.b.example.test.", "a.b.example.test. 1 one");
         assertThat(answers(publishingIn("shop.example.test. 60 DNAME new.example.test.")
                         .ask(NAME, Type.TXT)))
-                .endsWith("_acme-challenge.new.example.test. 1 \"one\"");
+                .endsWith("_acme-challenge.new.example.test. 1 one");
         ResponderFixture twoZones =
                 publishing(List.of("one"), TestZones.zone(NAME + " 60 CNAME shop.acme.test."), emptyZone("acme.test."));
         assertThat(answers(twoZones.ask(NAME, Type.TXT))).containsExactly(NAME + " 60 shop.acme.test.");
-        assertThat(answers(twoZones.ask("shop.acme.test.", Type.TXT))).containsExactly("shop.acme.test. 1 \"one\"");
+        assertThat(answers(twoZones.ask("shop.acme.test.", Type.TXT))).containsExactly("shop.acme.test. 1 one");
     }
 
     @Test
     void theNameMayBeAZoneOfItsOwn() {
         assertThat(answers(publishing(List.of("one"), emptyZone(NAME)).ask(NAME, Type.TXT)))
-                .containsExactly(NAME + " 1 \"one\"");
+                .containsExactly(NAME + " 1 one");
     }
 
     @Test

@@ -154,7 +154,7 @@ class ValidatorsTest {
                 String challenge = "_acme-challenge." + name + "." + TestZones.APEX;
                 running.server.publishChallenges(Map.of(DnsName.parse(challenge), List.of("token")));
                 assertThat(data(secure(unbound, challenge, Type.HINFO))).isEmpty();
-                assertThat(data(secure(unbound, challenge, Type.TXT))).contains("\"token\"");
+                assertThat(data(secure(unbound, challenge, Type.TXT))).contains("token");
             }
         }
     }

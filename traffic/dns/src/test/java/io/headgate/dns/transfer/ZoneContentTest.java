@@ -143,9 +143,9 @@ class ZoneContentTest {
     @Test
     void aChallengeIsTransferredAndHidesNoWildcard() {
         DnsSnapshot challenged = plain.withChallenges(CHALLENGES);
-        assertThat(data(challenged, "_acme-challenge.a.tenants", Type.TXT)).containsExactly("\"one\"", "\"two\"");
-        assertThat(data(challenged, "_acme-challenge.b.jump", Type.TXT)).containsExactly("\"three\"");
-        assertThat(data(challenged, "_acme-challenge.www", Type.TXT)).containsExactly("\"four\"", "\"own\"");
+        assertThat(data(challenged, "_acme-challenge.a.tenants", Type.TXT)).containsExactly("one", "two");
+        assertThat(data(challenged, "_acme-challenge.b.jump", Type.TXT)).containsExactly("three");
+        assertThat(data(challenged, "_acme-challenge.www", Type.TXT)).containsExactly("four", "own");
         for (String name : List.of("a.tenants", "x.a.tenants", "x._acme-challenge.a.tenants", "b.jump", "x.b.jump")) {
             assertThat(data(challenged, name, Type.A)).as(name).isNotEmpty().isEqualTo(data(plain, name, Type.A));
         }

@@ -54,7 +54,7 @@ class RecordDataTest {
                 "SVCB 1 . ipv6hint=\"2001:db8:122:344::192.0.2.33\" key667=\"hello\\210qoo\"",
                 "NAPTR 100 50 \"s\" \"z3950+I2L+I2C\" \"\" _z3950._tcp.example.test.",
                 "TLSA 3 1 1 0123456789abcdef 0123456789ABCDEF",
-                "SSHFP 4 2 00ff",
+                "SSHFP 4 1 00ff0123456789abcdef0123456789abcdef0123",
                 "DS 4711 13 2 0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef",
                 "A \\# 4 c0000201",
                 "TYPE65280 \\# 6 c0 0002010 0ff",

@@ -7,6 +7,7 @@ import io.headgate.dns.wire.DnsName;
 import io.headgate.dns.wire.TestZones;
 import io.headgate.testkit.Counterparts;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.xbill.DNS.Type;
 
 /** Compares how Headgate and BIND's {@code named-compilezone} read each zone file in {@code zone-files.txt}. */
 @Tag("system-dns")
@@ -137,10 +139,20 @@ class BindTest {
             String name = DnsName.ofWire(wire, 0, octets + 1).under(zone.apex()).toString();
             for (int type = 1; type <= Zone.REFERRAL; type++) {
                 if (zone.template(node, type) != Zone.NONE) {
-                    answers.add(ResponderFixture.describe(asked.ask(name, type)));
+                    answers.add(response(asked, name, type));
                 }
             }
         });
         return answers;
+    }
+
+    private static String response(ResponderFixture asked, String name, int type) {
+        try {
+            return ResponderFixture.describe(asked.ask(name, type));
+        } catch (UncheckedIOException e) {
+            // BIND keeps the upper case of a CAA tag, which dnsjava refuses to parse.
+            assertThat(type).as(e.toString()).isEqualTo(Type.CAA);
+            return name + " CAA: " + e.getMessage();
+        }
     }
 }
