@@ -67,8 +67,7 @@ class ChallengeRecordsTest {
                 .containsExactlyInAnyOrder(NAME + " 1 a", NAME + " 1 b", NAME + " 1 one");
         assertThat(answers(server.ask(NAME, Type.A))).containsExactly(NAME + " 300 192.0.2.1");
         server.set(server.snapshot().withChallenges(Map.of()));
-        assertThat(answers(server.ask(NAME, Type.TXT)))
-                .containsExactlyInAnyOrder(NAME + " 300 a", NAME + " 300 b");
+        assertThat(answers(server.ask(NAME, Type.TXT))).containsExactlyInAnyOrder(NAME + " 300 a", NAME + " 300 b");
     }
 
     @Test
