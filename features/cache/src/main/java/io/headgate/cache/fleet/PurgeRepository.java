@@ -148,15 +148,18 @@ final class PurgeRepository {
         });
     }
 
-    /** Returns whether a purge is lost, because the store has been restored or replaced since. */
+    /**
+     * Returns whether a purge may be lost, because the store has been restored or replaced since. That includes one
+     * whose entry is pruned or damaged: another purge may have had its number.
+     */
     boolean isLost(PurgePosition purge, @Nullable PurgePosition head) {
         if (head == null || !head.list().equals(purge.list()) || head.number() <= purge.number()) {
             return !purge.equals(head);
         }
         return store.get(entryKey(purge.number()))
                 .flatMap(found -> parse(found, PurgeEntry.class))
-                .filter(entry -> !entry.position().equals(purge))
-                .isPresent();
+                .filter(entry -> entry.position().equals(purge))
+                .isEmpty();
     }
 
     /** Deletes the acknowledgement of a node that has left or has no cache. A node with one writes it again. */

@@ -111,8 +111,8 @@ public final class PurgeApi {
             PurgeResult result = follower.await(purge, timeout)
                     .orElseThrow(() -> new Refused(
                             409,
-                            "the store does not have this purge, for example because it was restored from a backup."
-                                    + " Send the purge again.",
+                            "the store does not have this purge: it is too old, or the store was restored from a"
+                                    + " backup. Send the purge again.",
                             List.of()));
             return Answer.json(result.pending().isEmpty() ? 200 : 202, result.with(warnings));
         } catch (IOException e) {

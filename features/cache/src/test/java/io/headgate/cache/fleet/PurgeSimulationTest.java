@@ -281,6 +281,25 @@ class PurgeSimulationTest {
         assertThat(reached).hasSize(3);
     }
 
+    /** The restored store gives its number to another purge, whose entry is then pruned. */
+    @Test
+    void aPurgeThatARestoreHasLostIsNeverReportedAsApplied() {
+        try (var world = new World(0)) {
+            world.submit(world.operator, "h/0");
+            List<KeyValue> backup = world.store.range(KEYS, 0);
+            PurgePosition lost = world.submit(world.operator, "h/1");
+            world.store.delete(KEYS);
+            backup.forEach(found -> world.store.put(found.key(), found.value()));
+            world.submit(world.operator, "h/2");
+            world.healAndPurge();
+            assertThat(world.operator.progress(0).apply(lost)).isEmpty();
+
+            world.operator.prune(/* retainedBytes= */ 0, world.now);
+
+            assertThat(world.operator.progress(0).apply(lost)).isEmpty();
+        }
+    }
+
     @Test
     void onlyNodesThatMayHaveACacheArePending() {
         try (var world = new World(0)) {
