@@ -1,7 +1,6 @@
 package io.headgate.node.dnssec;
 
 import io.headgate.base.Json;
-import io.headgate.dns.rollover.KeyRequestException;
 import io.headgate.dns.rollover.KeyRequests;
 import io.headgate.dns.rollover.KeyRing;
 import io.headgate.dns.rollover.NodeKeyReport;
@@ -82,11 +81,7 @@ final class NodeKeyReports implements RolloverRunner.Nodes {
 
     @Override
     public Optional<KeyRing> adopt(KeyRing ring) {
-        try {
-            return fleet == null ? Optional.empty() : Optional.of(KeyRequests.forgetNode(ring, STANDALONE));
-        } catch (KeyRequestException _) {
-            return Optional.empty();
-        }
+        return fleet == null ? Optional.empty() : KeyRequests.forgetFormerName(ring, STANDALONE);
     }
 
     @Override

@@ -7,6 +7,8 @@ import io.headgate.dns.rollover.WaitState.Participant;
 import io.headgate.dns.wire.DnsName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -79,15 +81,27 @@ public final class KeyRequests {
 
     /** Stops waiting for a node that has left and will not return with its local copy. */
     public static KeyRing forgetNode(KeyRing ring, String node) throws KeyRequestException {
+        return withoutNodes(ring, known -> known.name().equals(node) && known.leftMillis() != WaitState.NEVER)
+                .orElseThrow(() -> new KeyRequestException("node " + node + " is not among the nodes of "
+                        + ring.state().zone() + " that have left."));
+    }
+
+    /**
+     * Forgets a name under which no node will report again, whether or not a step has noticed its absence. Returns
+     * empty if the ring does not have the name.
+     */
+    public static Optional<KeyRing> forgetFormerName(KeyRing ring, String name) {
+        return withoutNodes(ring, known -> known.name().equals(name));
+    }
+
+    private static Optional<KeyRing> withoutNodes(KeyRing ring, Predicate<Participant> which) {
         var draft = new KeyDraft(ring);
         List<Participant> participants = new ArrayList<>(draft.waiting.participants());
-        if (!participants.removeIf(
-                known -> known.node() && known.name().equals(node) && known.leftMillis() != WaitState.NEVER)) {
-            throw new KeyRequestException("node " + node + " is not among the nodes of "
-                    + ring.state().zone() + " that have left.");
+        if (!participants.removeIf(known -> known.node() && which.test(known))) {
+            return Optional.empty();
         }
         draft.waiting = draft.waiting.withParticipants(participants);
-        return draft.ring();
+        return Optional.of(draft.ring());
     }
 
     /**

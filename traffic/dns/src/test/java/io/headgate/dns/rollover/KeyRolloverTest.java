@@ -214,6 +214,19 @@ class KeyRolloverTest {
     }
 
     @Test
+    void aFormerNameIsForgottenBeforeAnyStepHasMissedIt() throws KeyRequestException {
+        var zone = rolling();
+        zone.laggingNodes.put("b", null);
+
+        zone.ring = KeyRequests.forgetFormerName(zone.ring, "b").orElseThrow();
+
+        assertThat(KeyRequests.forgetFormerName(zone.ring, "b")).isEmpty();
+        zone.proceed();
+        zone.ds = Set.of(zone.newest());
+        assertThat(zone.step().waitingFor()).isEqualTo(WaitingFor.CACHES);
+    }
+
+    @Test
     void aNodeWithALaterGenerationThanTheStoreBlocks() throws KeyRequestException {
         var zone = rolling();
         zone.laggingNodes.put("b", 9L);
