@@ -37,6 +37,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -74,6 +75,21 @@ final class ClusterLifecycleTest {
 
     /** Written by the test's thread, and read by the load's. */
     private volatile String phase = "renewals";
+
+    /** Written by the test's thread, and read by the load's. */
+    private volatile Founder founder = Founder.SERVING;
+
+    /**
+     * The clients that call the founder, and have not lost a request to its removal yet. A write that is in flight on a
+     * member when that is removed or killed has an unknown outcome, and its client must repeat it.
+     */
+    private final Set<String> mayLoseARequest = new CopyOnWriteArraySet<>(Set.of("n1 publishes", "store put"));
+
+    private enum Founder {
+        SERVING,
+        LEAVING,
+        GONE
+    }
 
     ClusterLifecycleTest() throws IOException {
         echo = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", exchange -> {
@@ -165,7 +181,12 @@ final class ClusterLifecycleTest {
 
     private void repeat(String client, ThrowingCallable request) {
         Runnable counted = () -> {
+            Founder before = founder;
             Throwable failure = catchThrowable(request);
+            boolean overlapsRemoval = before != Founder.GONE && founder != Founder.SERVING;
+            if (failure != null && overlapsRemoval && mayLoseARequest.remove(client)) {
+                failure = catchThrowable(request);
+            }
             if (failure == null) {
                 successes.merge(phase + ": " + client, 1, Integer::sum);
             } else {
@@ -185,8 +206,10 @@ final class ClusterLifecycleTest {
 
     /** The founder is normally also the leader, and the first member that each client tries. */
     private void replaceFounder() throws Exception {
+        founder = Founder.LEAVING;
         succeed(operate("cluster remove m1"));
         process("m1").close();
+        founder = Founder.GONE;
         add("member", "m3");
         awaitVoters("m2", "m3", "w1");
         await("m3 to serve", () -> request("m3", "/").body().equals("first"));
