@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,14 +104,26 @@ public final class HandoverCoordinator {
     private final List<String> arguments;
     private final EventLog events;
     private final SystemdNotifier manager;
+    private final Supplier<CgroupMemory> cgroup;
     private volatile boolean isStopped;
 
     /** @param arguments of this process, which the new one gets, too */
     public HandoverCoordinator(Node node, List<String> arguments, EventLog events, SystemdNotifier manager) {
+        this(node, arguments, events, manager, CgroupMemory::ofThisProcess);
+    }
+
+    /** @param cgroup called for each handover, because a limit may change while the process runs */
+    HandoverCoordinator(
+            Node node,
+            List<String> arguments,
+            EventLog events,
+            SystemdNotifier manager,
+            Supplier<CgroupMemory> cgroup) {
         this.node = node;
         this.arguments = List.copyOf(arguments);
         this.events = events;
         this.manager = manager;
+        this.cgroup = cgroup;
     }
 
     /** Returns why this process cannot be replaced, whatever it serves; null if it can. */
@@ -141,7 +154,7 @@ public final class HandoverCoordinator {
         }
         manager.reloading("handing over to a new process", System.nanoTime());
         awaitPendingChange(say);
-        CgroupMemory memory = CgroupMemory.ofThisProcess();
+        CgroupMemory memory = cgroup.get();
         try (var attempt = new Attempt(isWarmUpAllowed && hasRoomForWarmUp(memory, say), say)) {
             var handover = new HandoverStateMachine(node.hasMember());
             attempt.carryOut(handover, handover.begin(System.nanoTime()));

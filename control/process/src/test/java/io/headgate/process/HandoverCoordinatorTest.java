@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +71,17 @@ class HandoverCoordinatorTest {
                             .word());
                 }
                 link.send(MessageType.REFUSES, received.toString());
+            }
+        }
+    }
+
+    /** A new process that rejects the handover, and gives as its reason whether it may warm up. */
+    static final class ReportsWarmUp {
+        private ReportsWarmUp() {}
+
+        public static void main(String[] none) throws IOException {
+            try (HandoverClient before = Objects.requireNonNull(HandoverClient.of(System.getenv()))) {
+                before.refuse("warm-up: " + HandoverClient.isWarmUpAllowed(System.getenv()));
             }
         }
     }
@@ -132,6 +144,12 @@ class HandoverCoordinatorTest {
         }
     }
 
+    @BeforeEach
+    void createTheDirectoryOfTheSocket() throws IOException {
+        PrivateFiles.createDirectories(
+                Objects.requireNonNull(HandoverSocket.ofThisProcess().getParent()));
+    }
+
     @AfterEach
     void forgetTheLauncher() {
         System.clearProperty(LaunchArguments.LAUNCHER);
@@ -140,8 +158,6 @@ class HandoverCoordinatorTest {
     @Test
     void underAServiceManagerTheExitCodeOfTheNewProcessIsReported() throws IOException {
         System.setProperty(LaunchArguments.LAUNCHER, "/bin/sh");
-        PrivateFiles.createDirectories(
-                Objects.requireNonNull(HandoverSocket.ofThisProcess().getParent()));
         var manager = SystemdNotifier.of(
                 Map.of("NOTIFY_SOCKET", folder.resolve("notify").toString()));
         var succession = new HandoverCoordinator(
@@ -162,6 +178,60 @@ class HandoverCoordinatorTest {
                 .endsWith("[SOCKETS, VERDICTS, THAT_IS_ALL]");
     }
 
+    @Test
+    void theWarmUpIsSkippedWhileTheCgroupHasNoRoomForIt() throws IOException {
+        launch(ReportsWarmUp.class);
+        HandoverCoordinator coordinator = inCgroupOf256MiB(new Node(), List.of());
+        List<String> progress = new ArrayList<>();
+
+        useMebibytes(60);
+        assertThat(coordinator.handOver(/* isWarmUpAllowed= */ true, progress::add))
+                .endsWith("warm-up: true");
+        assertThat(progress).noneMatch(line -> line.contains("too little memory"));
+
+        useMebibytes(120);
+        assertThat(coordinator.handOver(/* isWarmUpAllowed= */ true, progress::add))
+                .endsWith("warm-up: false");
+        assertThat(progress).contains("there is too little memory for a warm-up: " + folder + " uses 120 of 256 MiB");
+    }
+
+    @Test
+    void aNewProcessThatFillsTheCgroupIsEndedBeforeItGetsAnything() throws IOException {
+        System.setProperty(LaunchArguments.LAUNCHER, "/bin/sh");
+        Path pid = folder.resolve("pid");
+        String grow = "echo $$ >\"$0\"; echo anon %s >\"$1\"; exec sleep 600".formatted(240 << 20);
+        var node = new Node();
+        HandoverCoordinator coordinator = inCgroupOf256MiB(
+                node,
+                List.of(
+                        "-c",
+                        grow,
+                        pid.toString(),
+                        folder.resolve("memory.stat").toString()));
+        useMebibytes(60);
+
+        assertThat(coordinator.handOver(/* isWarmUpAllowed= */ true, _ -> {}))
+                .startsWith("there is too little memory for two processes: " + folder + " uses 240 of 256 MiB.");
+        assertThat(ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())))
+                .isEmpty();
+        assertThat(node.told).isEmpty();
+    }
+
+    private HandoverCoordinator inCgroupOf256MiB(Node node, List<String> arguments) throws IOException {
+        Files.writeString(Files.createDirectories(folder.resolve("proc/self")).resolve("cgroup"), "0::/\n");
+        Files.writeString(folder.resolve("memory.max"), Integer.toString(256 << 20));
+        return new HandoverCoordinator(
+                node,
+                arguments,
+                new EventLog(InstantSource.system()),
+                SystemdNotifier.of(Map.of()),
+                () -> CgroupMemory.of(folder.resolve("proc"), folder));
+    }
+
+    private void useMebibytes(int used) throws IOException {
+        Files.writeString(folder.resolve("memory.stat"), "anon " + (used << 20));
+    }
+
     private void launch(Class<?> main) throws IOException {
         Path launcher = Files.writeString(folder.resolve("launcher"), """
             #!/bin/sh
@@ -170,8 +240,6 @@ class HandoverCoordinatorTest {
                 Path.of(System.getProperty("java.home"), "bin", "java"), PackedClassPath.get(), main.getName()));
         Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
         System.setProperty(LaunchArguments.LAUNCHER, launcher.toString());
-        PrivateFiles.createDirectories(
-                Objects.requireNonNull(HandoverSocket.ofThisProcess().getParent()));
     }
 
     @Test
