@@ -78,6 +78,20 @@ class CounterpartsScriptTest {
     }
 
     @Test
+    void aProgramFromNpmNeedsACurrentNodeJs() throws Exception {
+        program("npm", "exit 0");
+        String node = "[ \"$1\" = --version ] && echo v%s || echo 99.0";
+
+        program("node", node.formatted("26.0.0"));
+        assertThat(run("tools/counterparts install axe-core").text()).endsWith("counterparts: axe-core 99.0\n");
+
+        program("node", node.formatted("24.9.0"));
+        Output old = run("tools/counterparts install axe-core");
+        assertThat(old.exitCode()).isEqualTo(1);
+        assertThat(old.text()).contains("axe-core needs Node.js 26 or newer; the PATH has 24.9.0");
+    }
+
+    @Test
     void fetchNamesAMissingSystemPackageInsteadOfInstallingIt() throws Exception {
         program("dpkg-query", "echo installed 0.1");
         program("apt-get", "echo \"$1\" >>\"${0%/*}/calls\"");
