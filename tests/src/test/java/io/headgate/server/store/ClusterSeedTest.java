@@ -474,7 +474,8 @@ final class ClusterSeedTest {
             assertThat(succeed("dnssec status example.test" + asAdmin())).contains(zoneKey);
             Await.until(START, () -> "the zone's state names the new node only", () -> {
                 String state = succeed("store get /headgate/dnssec/data/entry/keys/example.test." + operator());
-                return state.contains("\"m1\\\"") && !state.contains("this node");
+                // The state is JSON within JSON, and the command doubles its backslashes.
+                return state.replace("\\", "").contains("\"name\":\"m1\"") && !state.contains("this node");
             });
 
             awaitReplicas(7);
