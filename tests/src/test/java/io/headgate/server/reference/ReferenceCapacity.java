@@ -199,6 +199,17 @@ final class ReferenceCapacity {
                 its.failed());
     }
 
+    /** Waits for the end of a change of the size, which the reserve makes whenever the other site's load varies. */
+    private Counts settledCounts(String pool, String site) throws Exception {
+        var last = new AtomicReference<Counts>();
+        deployment.await(pool + " to settle at " + site, () -> {
+            Counts now = counts(pool, site);
+            last.set(now);
+            return now.size() > 0;
+        });
+        return Objects.requireNonNull(last.get());
+    }
+
     /** Waits until a site serves a pool's clients, with enough replicas and without rejecting any. */
     private void awaitService(String pool, String site, int requests) throws Exception {
         var since = new AtomicReference<>(counts(pool, site));
@@ -219,7 +230,10 @@ final class ReferenceCapacity {
             awaitService(pool, ReferenceDeployment.other(to), SETTLED / 3);
         }
         progress(name);
-        List<Counts> before = pools.stream().map(pool -> counts(pool, to)).toList();
+        List<Counts> before = new ArrayList<>();
+        for (String pool : pools) {
+            before.add(settledCounts(pool, to));
+        }
         move.run();
         awaitService(leanPool, to, SETTLED);
         for (Counts first : before) {
