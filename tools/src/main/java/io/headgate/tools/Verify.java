@@ -211,25 +211,14 @@ final class Verify {
         return Files.write(target.resolve("selected-tests.txt"), classes);
     }
 
-    /** Writes one report for all modules, so that a module also counts as covered by the tests of others. */
     private boolean writeCoverageReport(TestSelection selection) throws IOException, InterruptedException {
-        Path report = reactor.root().resolve("target/coverage");
+        var report = new CoverageReport(output, selection.projects());
         List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java", "-jar"));
-        command.addAll(List.of(target.resolve("org.jacoco.cli-nodeps.jar").toString(), "report", "--quiet"));
-        command.addAll(List.of("--name", "Headgate", "--html", report.toString(), "--csv", report + ".csv"));
-        for (Project project : selection.projects()) {
-            Path build = output.directory(project);
-            if (Files.exists(build.resolve("jacoco.exec"))) {
-                command.add(build.resolve("jacoco.exec").toString());
-            }
-            if (Files.exists(build.resolve("classes"))) {
-                command.addAll(List.of("--classfiles", build.resolve("classes").toString()));
-                command.addAll(List.of("--sourcefiles", project.directory() + "/src/main/java"));
-            }
-        }
+        command.add(target.resolve("org.jacoco.cli-nodeps.jar").toString());
+        command.addAll(report.arguments());
         boolean written = checkout.run(command, Map.of()) == 0;
         if (written) {
-            say("coverage report: " + report.resolve("index.html"));
+            say("coverage report: " + report.directory().resolve("index.html"));
         }
         return written;
     }
