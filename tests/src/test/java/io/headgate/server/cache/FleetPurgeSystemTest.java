@@ -14,6 +14,10 @@ import io.headgate.testkit.SilentRelay;
 import io.headgate.testkit.StubBackend;
 import io.headgate.testkit.StubBackend.Reply;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -194,6 +198,37 @@ class FleetPurgeSystemTest {
                     () -> "the first attempt",
                     () -> east.command("read", "status").out().contains("cache-purges"));
             assertThat(east.getAll("/page", "/kept")).isEqualTo("21");
+        }
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void aWaitForAPurgeWhoseEntryIsGoneGets409() throws Exception {
+        try (var _ = startStore("");
+                var _ = start(east, endpoint)) {
+            String gone = purgeId();
+            assertThat(awaitPurge(gone).statusCode()).isEqualTo(200);
+
+            succeed("store", "del", "--prefix", "/headgate/cache/purges/");
+            String kept = purgeId();
+
+            HttpResponse<String> response = awaitPurge(gone);
+            assertThat(response.statusCode()).isEqualTo(409);
+            assertThat(response.body()).contains("Send the purge again");
+            assertThat(awaitPurge(kept).statusCode()).isEqualTo(200);
+        }
+    }
+
+    private String purgeId() throws IOException {
+        return east.purge("--tag", "none", "-o", "json").replaceAll("(?s).*\"id\" : \"([^\"]+)\".*", "$1");
+    }
+
+    private HttpResponse<String> awaitPurge(String id) throws IOException, InterruptedException {
+        var request = HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + east.adminPort + "/v1/cache/purge/wait?id=" + id))
+                .header("Authorization", "Bearer read");
+        try (var http = HttpClient.newHttpClient()) {
+            return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
         }
     }
 
