@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnabledIfSystemProperty(named = "headgate.previous", matches = ".+")
 class PreviousReleaseSharesTest {
     private static final String PACKAGE = "io.headgate.fleet.quota.";
+    private static final int MAX_RESTARTS = 20;
 
     @ParameterizedTest
     @CsvSource({"5, 100", "16, 10", "66, 100"})
@@ -54,16 +55,32 @@ class PreviousReleaseSharesTest {
                     .as("the previous release negotiates 64 keys")
                     .isBetween(60L, 64L);
 
-            for (ShareTestbed.Release divider : List.of(fleet.currentRelease(), previous, fleet.currentRelease())) {
-                fleet.start(0, divider);
+            for (ShareTestbed.Release release : List.of(fleet.currentRelease(), previous, fleet.currentRelease())) {
                 clients.subList(0, 20).forEach(client -> client.nodes = fleet.threeOf(0, nodes));
-                fleet.runChecked(15);
-                assertThat(fleet.divider()).isZero();
+                int divider = restartDivider(fleet, release);
+                fleet.runChecked(13);
+                assertThat(fleet.divider()).isEqualTo(divider);
                 assertThat(fleet.secondsUntil(() -> clients.stream().allMatch(Client::hasShare)))
                         .isLessThan(10);
             }
             fleet.injectFaults(40, releases);
         }
+    }
+
+    /**
+     * Returns the divider once it runs this release. The previous release ignores the reservation of a leader lease, so
+     * another node can take over during the restart.
+     */
+    private static int restartDivider(ShareTestbed fleet, ShareTestbed.Release release) {
+        for (int attempt = 0; attempt < MAX_RESTARTS; attempt++) {
+            int node = fleet.divider();
+            fleet.start(node, release);
+            fleet.runChecked(2);
+            if (fleet.divider() == node) {
+                return node;
+            }
+        }
+        throw new AssertionError("no divider kept its lease in " + MAX_RESTARTS + " restarts");
     }
 
     @Test
