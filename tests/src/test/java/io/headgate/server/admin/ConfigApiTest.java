@@ -89,6 +89,7 @@ class ConfigApiTest {
         assertThat(ask(AdminRole.READ, "GET", "/ready", "").body()).contains("no configuration is active yet");
         json(ask(AdminRole.ADMIN, "POST", "/v1/apply", FRONT));
         node.await("ready:");
+        store.awaitServing("edge-1");
     }
 
     @AfterEach

@@ -275,10 +275,11 @@ class FleetPurgeSystemTest {
     @Tag("exhaustive")
     void theResponsesOfACandidateStayOnlyWhileItIsNotRolledBack() throws Exception {
         String policy = "rollout: { bake: 1h, sites: [east] }\n";
-        try (var _ = startStore(policy);
+        try (var store = startStore(policy);
                 var other = StubBackend.start(_ -> Reply.of(200, "x").header("Cache-Control", "max-age=3600"));
                 var node = start(east, endpoint);
                 var _ = start(west, endpoint)) {
+            store.awaitServing("east-1", "west-1");
             awaitBothNodes();
             east.get("/stable");
             site.edition.set(2);

@@ -65,6 +65,7 @@ class StagedRolloutSystemTest {
             succeed("apply", write("front.yaml", front));
             east.command.await("ready:");
             west.command.await("ready:");
+            store.awaitServing("east-1", "west-1");
 
             String harmful = write("harmful.yaml", front.replace("/v1", "/v2"));
             var apply = new FutureTask<>(() -> run("apply", harmful));

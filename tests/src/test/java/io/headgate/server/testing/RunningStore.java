@@ -7,6 +7,7 @@ import io.headgate.member.MemberFile;
 import io.headgate.member.StoreMember;
 import io.headgate.replica.ReplicaSettings;
 import io.headgate.server.Main;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** A single-member store in this process, as {@code store serve} starts it, and the commands that connect to it. */
 public final class RunningStore implements AutoCloseable {
@@ -90,6 +92,18 @@ public final class RunningStore implements AutoCloseable {
             throw new AssertionError(command + ": " + run);
         }
         return run.out();
+    }
+
+    /**
+     * Waits until these nodes have reported a revision. A node prints {@code ready:} before that, and a change is not
+     * staged while the store lists no node that serves.
+     */
+    public void awaitServing(String... nodes) throws Exception {
+        Supplier<String> listed =
+                () -> headgate("nodes", "--endpoints", endpoint).out();
+        for (String node : nodes) {
+            Await.until(listed, () -> listed.get().lines().anyMatch(line -> line.matches(node + " +\\S+ +[1-9].*")));
+        }
     }
 
     /** Runs {@code headgate}. */
