@@ -123,12 +123,17 @@ public final class RequestLoad implements SlicedLoad {
         return load.with(clients);
     }
 
-    /** Like {@link #eager}, with a body of that size in each request. */
-    public static RequestLoad uploading(URI url, int clients, int bodyBytes) throws IOException {
-        byte[] head = ("POST " + url.getPath() + " HTTP/1.1\r\nHost: " + url.getAuthority() + "\r\nContent-Length: "
-                        + bodyBytes + "\r\n\r\n")
+    /** Like {@link #eager}, with a body of that size in each request: in equal chunks, or for 0 with a length. */
+    public static RequestLoad uploading(URI url, int clients, int bodyBytes, int chunks) throws IOException {
+        String body = chunks == 0
+                ? "Content-Length: " + bodyBytes + "\r\n\r\n" + "x".repeat(bodyBytes)
+                : "Transfer-Encoding: chunked\r\n\r\n"
+                        + (Integer.toHexString(bodyBytes / chunks) + "\r\n" + "x".repeat(bodyBytes / chunks) + "\r\n")
+                                .repeat(chunks)
+                        + "0\r\n\r\n";
+        byte[] bytes = ("POST " + url.getPath() + " HTTP/1.1\r\nHost: " + url.getAuthority() + "\r\n" + body)
                 .getBytes(StandardCharsets.US_ASCII);
-        var request = ByteBuffer.allocateDirect(head.length + bodyBytes).put(head);
+        var request = ByteBuffer.allocateDirect(bytes.length).put(bytes);
         return new RequestLoad(url, request::rewind, Manner.EAGER, new LoadPacing.Closed(), /* seed= */ 0)
                 .with(clients);
     }

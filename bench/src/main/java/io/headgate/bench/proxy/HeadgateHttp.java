@@ -232,8 +232,8 @@ public record HeadgateHttp(HeadgateBuild headgate, boolean isPlain, int workers)
         if (row.body() == NginxBackend.Body.TIED) {
             return knowsTies();
         }
-        if (row.body() instanceof BufferedUpload) {
-            return knowsBuffering();
+        if (row.body() instanceof BufferedUpload(int chunks)) {
+            return knowsBuffering() && (chunks == 0 || headgate.documents("operations/clocks.md"));
         }
         if (row.body() == LoggedBody.COMBINED) {
             return knowsLogFormats();

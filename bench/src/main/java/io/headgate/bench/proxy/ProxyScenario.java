@@ -20,7 +20,8 @@ public record ProxyScenario(String title, RequestedBody body, Transport transpor
             new ProxyScenario(
                     "http1-128-80%", NginxBackend.Body.SMALL, Transport.PLAIN, new FixedRateRequests(256, 80, 0)),
             new ProxyScenario("http1-64k", NginxBackend.Body.LARGE, Transport.PLAIN, new WrkLoad(64)),
-            new ProxyScenario("upload-64k", new BufferedUpload(), Transport.PLAIN, new BufferedUpload()),
+            new ProxyScenario("upload-64k", new BufferedUpload(0), Transport.PLAIN, new BufferedUpload(0)),
+            new ProxyScenario("upload-chunked", new BufferedUpload(8), Transport.PLAIN, new BufferedUpload(8)),
             new ProxyScenario("tls-128", NginxBackend.Body.SMALL, Transport.TLS, new WrkLoad(64)),
             new ProxyScenario("tls-64k", NginxBackend.Body.LARGE, Transport.TLS, new WrkLoad(64)),
             new ProxyScenario("h2-128", NginxBackend.Body.SMALL, Transport.TLS, new Http2StreamLoad(16, 10)),
