@@ -232,10 +232,24 @@ public final class EndpointSelection {
         return now.own.size() + now.others.size() == 0;
     }
 
-    /** Returns whether an endpoint that takes new work is healthy and not ejected, full or not. */
+    /**
+     * Returns whether an endpoint that takes new work is healthy and not ejected, full or not. Without health checks,
+     * the limit on ejections keeps endpoints in use that accept no connection, and those do not count.
+     */
     public boolean hasAvailable(long nowNanos) {
         balancer.advance(nowNanos);
-        return usable().hasAvailable;
+        boolean hasAvailable = usable().hasAvailable;
+        EjectionPolicy ejection = plan.config().ejection();
+        if (!hasAvailable || ejection == null || plan.config().healthChecked()) {
+            return hasAvailable;
+        }
+        for (int index : scope.members()) {
+            EndpointState state = balancer.endpoint(index);
+            if (state.available() && !state.isUnreachable(ejection, nowNanos)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns whether an endpoint belongs to this selection, usable or not. */

@@ -39,6 +39,11 @@ public final class EndpointState {
     /** Failures since the last success or return. */
     private final AtomicInteger failures = new AtomicInteger();
 
+    /** Whether the last attempt could not connect, and when; the time has meaning only then. */
+    private volatile boolean hasFailedToConnect;
+
+    private volatile long connectFailedNanos;
+
     private volatile boolean ejected;
 
     /** Beginning and end of the ejection; have meaning while {@link #ejected}. */
@@ -200,11 +205,20 @@ public final class EndpointState {
                 latency.observe(latencyNanos, nowNanos, halfLivesPerNano);
             }
             case FAILURE, CONNECT_FAILURE -> {
+                connectFailedNanos = nowNanos;
+                hasFailedToConnect = outcome == EndpointOutcome.CONNECT_FAILURE;
                 failures.incrementAndGet();
                 latency.observeFailure(latencyNanos, nowNanos, halfLivesPerNano);
             }
             case CANCELLED -> {}
         }
+    }
+
+    /** Returns whether connect failures would have it ejected now, if the limit on ejections allowed that. */
+    boolean isUnreachable(EjectionPolicy ejection, long nowNanos) {
+        return failures.get() >= ejection.consecutiveFailures()
+                && hasFailedToConnect
+                && nowNanos - connectFailedNanos < ejection.base().toNanos();
     }
 
     int failures() {

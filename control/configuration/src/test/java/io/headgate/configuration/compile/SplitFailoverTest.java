@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.filter.RouteTestbed;
 import java.net.http.HttpClient.Version;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -29,5 +32,17 @@ final class SplitFailoverTest {
         }
 
         assertThat(responses).allMatch(response -> response.startsWith(expected));
+    }
+
+    @Test
+    void aPoolWithoutHealthChecksIsPassedOverOnceItHasRefusedConnections() throws Exception {
+        bed.serve("routes: [{ split: { dead: 99, app: 1 } }]", "dead: { endpoints: ['127.0.0.1:1'] }");
+
+        List<Integer> statuses = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            statuses.add(bed.get("/").statusCode());
+        }
+
+        assertThat(statuses).filteredOn(status -> status != 200).hasSizeBetween(1, 5);
     }
 }
