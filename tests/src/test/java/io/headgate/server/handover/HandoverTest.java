@@ -12,6 +12,7 @@ import io.headgate.testkit.FreePorts;
 import io.headgate.testkit.TrustingTls;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.URI;
@@ -132,30 +133,43 @@ class HandoverTest {
     void aTcpConnectionOutlastsTheDefaultDrainUntilTheNextHandoverUnlessItMayHaveToMove() throws Exception {
         int port = FreePorts.next();
         int tiedPort = FreePorts.next();
+        int checkedPort = FreePorts.next();
+        var primary = new ServerSocket(0, 1_000, InetAddress.getLoopbackAddress());
         Files.writeString(front.folder().resolve("front.yaml"), """
                 data-stores: { orders: { initial-writer: east } }
                 sites: { east: {} }
                 listeners:
                   db: { bind: "127.0.0.1:%d", protocol: tcp, pool: db }
                   tied: { bind: "127.0.0.1:%d", protocol: tcp, pool: tied }
+                  checked: { bind: "127.0.0.1:%d", protocol: tcp, pool: checked }
                 pools:
-                  db: { endpoints: { east: ["127.0.0.1:%3$d"] } }
-                  tied: { follows: orders, endpoints: { east: ["127.0.0.1:%3$d"] } }
+                  db: { endpoints: { east: ["127.0.0.1:%4$d"] } }
+                  tied: { follows: orders, endpoints: { east: ["127.0.0.1:%4$d"] } }
+                  checked:
+                    endpoints: { east: ["127.0.0.1:%4$d"] }
+                    health: { tcp: true, port: %5$d, interval: 1s }
+                    close-when-down: true
                 """.formatted(
-                        port, tiedPort, front.endpoint().port()));
+                        port, tiedPort, checkedPort, front.endpoint().port(), primary.getLocalPort()));
         try (NodeProcess node = front.run(Map.of(), "--workers", "1", "--site", "east");
                 Socket connection = connect(port);
-                Socket tied = connect(tiedPort)) {
+                Socket tied = connect(tiedPort);
+                Socket checked = connect(checkedPort);
+                primary) {
             assertServes(connection);
             assertServes(tied);
             ProcessHandle first = node.now();
             assertThat(node.handOver().exitCode()).as(node.said()).isZero();
             Await.until(Duration.ofMinutes(2), node::said, () -> {
                 assertServes(connection);
+                assertServes(checked);
                 return node.said().contains("waiting up to an hour");
             });
 
             assertThat(isClosed(tied)).isTrue();
+            assertServes(checked);
+            primary.close();
+            assertThat(isClosed(checked)).isTrue();
             assertServes(connection);
             assertThat(node.handOver().exitCode()).as(node.said()).isZero();
             Await.until(node::said, () -> !first.isAlive());

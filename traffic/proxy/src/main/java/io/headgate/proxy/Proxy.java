@@ -649,14 +649,19 @@ public final class Proxy implements AutoCloseable {
         return !goAway(connection -> !connection.isTunnel());
     }
 
-    /** Lets TCP connections outlast the drain timeouts of their listeners, until {@link #closeRequests}. */
+    /**
+     * Lets TCP connections outlast the drain timeouts of their listeners, until {@link #closeRequests}. The process has
+     * left its peers by then, so it probes every endpoint itself.
+     */
     public synchronized void keepRelays() {
+        prober.share(HealthPeers.NONE);
+        prober.reassign();
         onEachWorker(ProxyWorker::keepRelays);
     }
 
     /**
-     * Closes the connections, except tunnels, that could have to leave their endpoint, which a replaced process no
-     * longer notices. Returns whether there were none.
+     * Closes the connections, except tunnels, that follow a data store, because a replaced process no longer
+     * learns its writer. Returns whether there were none.
      */
     public synchronized boolean closeTied() {
         return !goAway(connection -> {

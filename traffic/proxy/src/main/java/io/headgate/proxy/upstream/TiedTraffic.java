@@ -5,7 +5,7 @@ public interface TiedTraffic {
     /** Leaves its endpoint if its tie no longer allows it. Does nothing if it is untied or has ended. */
     void followWriter();
 
-    /** Returns whether it is tied, or its pool has {@code close-when-down}. */
+    /** Returns whether it is tied to a data store. */
     default boolean mayHaveToLeave() {
         return false;
     }

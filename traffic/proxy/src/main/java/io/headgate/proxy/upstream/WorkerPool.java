@@ -187,7 +187,7 @@ public final class WorkerPool {
 
     /** See {@link TiedTraffic#mayHaveToLeave}. */
     public boolean mayHaveToLeave(@Nullable WriterTie ofRoute) {
-        return ofRoute != null || tie != null || pool.closesWhenDown();
+        return ofRoute != null || tie != null;
     }
 
     /**
