@@ -309,6 +309,8 @@ final class ScalingReader {
             section.warn("start-up", "has no effect without policy: forecast");
         }
         Duration evaluate = policy == Policy.FORECAST ? Behavior.FORECAST_EVALUATE : otherwise.evaluate();
+        Duration startUp = section.duration("start-up", otherwise.startUp(), Behavior.START_UP);
+        boolean startsSlowly = policy == Policy.FORECAST && startUp.compareTo(otherwise.ready()) >= 0;
         var behavior = new Behavior(
                 small,
                 longer(small, large),
@@ -316,11 +318,11 @@ final class ScalingReader {
                 section.duration("evaluate", evaluate, Behavior.EVALUATE),
                 section.duration("cool-down", otherwise.coolDown(), Behavior.COOL_DOWN),
                 section.duration("drain", otherwise.drain(), Behavior.DRAIN),
-                section.duration("ready", otherwise.ready(), Behavior.READY),
+                section.duration("ready", startsSlowly ? startUp.multipliedBy(2) : otherwise.ready(), Behavior.READY),
                 section.read("watermarks", otherwise.watermarks(), value -> value.object(ScalingReader::watermarks)),
                 section.read("loss-budget", otherwise.lossBudget(), value -> fraction(value, "0.001", "10")),
                 section.flag("spend-budget", otherwise.spendsBudget()),
-                section.duration("start-up", otherwise.startUp(), Behavior.START_UP),
+                startUp,
                 section.read("resume-after", value -> value.duration(Behavior.RESUME_AFTER)));
         if (policy == Policy.FORECAST && behavior.startUp().compareTo(behavior.ready()) >= 0) {
             section.warn(

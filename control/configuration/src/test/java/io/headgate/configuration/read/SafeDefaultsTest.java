@@ -72,4 +72,26 @@ final class SafeDefaultsTest {
     void aWrittenDrainIsNotExtended(String key, boolean isExtended) {
         assertThat(read("", "", key).extendsDrain()).isEqualTo(isExtended);
     }
+
+    @ParameterizedTest
+    @CsvSource({"3m, 5", "8m, 16"})
+    void replicasThatStartSlowlyGetTimeToBecomeReady(String startUp, int readyMinutes) {
+        String scaling = """
+            scaling:
+              s:
+                pool: p
+                max-replicas: 5
+                replica: { requests: 5 }
+                policy: forecast
+                behavior: { start-up: %s }
+                actuator: { kubernetes: { deployment: a } }
+            """.formatted(startUp);
+
+        assertThat(read("", "", scaling)
+                        .all(ObjectKind.SCALING)
+                        .getFirst()
+                        .behavior()
+                        .ready())
+                .hasMinutes(readyMinutes);
+    }
 }

@@ -45,7 +45,7 @@ scaling:
     max-replicas: 5
     replica: { memory: 1GiB }
     policy: forecast
-    behavior: { start-up: 6m }
+    behavior: { start-up: 6m, ready: 5m }
     actuator: { kubernetes: { deployment: a } }
 #> 17:13 scaling.policy.policy: forcast, did you mean forecast? (expected: one of two-windows, forecast)
 #> 18:31 scaling.policy.behavior.watermarks.low: must be less than high
