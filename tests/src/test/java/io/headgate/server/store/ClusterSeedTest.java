@@ -1,15 +1,14 @@
 package io.headgate.server.store;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpServer;
 import io.headgate.base.Attempt;
 import io.headgate.base.PrivateFiles;
 import io.headgate.base.Sha256;
 import io.headgate.pki.JdkClientTls;
 import io.headgate.pki.PemFile;
+import io.headgate.server.testing.BackupDirectory;
 import io.headgate.server.testing.NodeProcess;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.testing.RunningStore.Run;
@@ -19,13 +18,11 @@ import io.headgate.testkit.acme.AcmeStandIn;
 import io.headgate.testkit.acme.Pebble;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -39,10 +36,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SNIHostName;
@@ -213,73 +206,6 @@ final class ClusterSeedTest {
     }
 
     @Test
-    @Timeout(300)
-    void aClusterThatIsRebuiltFromAScheduledBackupDeliversItsBacklog() throws Exception {
-        var isUp = new AtomicBoolean();
-        Set<String> delivered = ConcurrentHashMap.newKeySet();
-        HttpServer subscriber = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        subscriber.createContext("/", request -> {
-            try (request) {
-                String body = new String(request.getRequestBody().readAllBytes(), UTF_8);
-                boolean accepts = isUp.get();
-                if (accepts) {
-                    delivered.add(body);
-                }
-                request.sendResponseHeaders(accepts ? 204 : 503, -1);
-            }
-        });
-        subscriber.start();
-        try {
-            Path file = Files.writeString(
-                    file("m1"), """
-                    listeners: { web: { bind: "127.0.0.1:%d" } }
-                    hosts: { "*": { routes: [{ publish: orders }] } }
-                    pools: { billing: { endpoints: ["127.0.0.1:%d"] } }
-                    topics: { orders: {} }
-                    subscriptions:
-                      billing: { topic: orders, pool: billing, pace: { period: 1s, probe-interval: 1s } }
-                    """.formatted(web, subscriber.getAddress().getPort()));
-            init("");
-            Path backups = directory.resolve("backups");
-            Files.writeString(
-                    file,
-                    Files.readString(file)
-                            .replace(
-                                    "member:\n",
-                                    "member:\n  backups: { interval: 10s, directory: " + backups + " }\n"));
-            NodeProcess lost = start("m1");
-            List<String> orders = List.of("order-1", "order-2", "order-3", "order-4", "order-5");
-            for (String order : orders) {
-                Await.until(START, lost::said, () -> publish(order).startsWith("HTTP/1.1 202"));
-            }
-            Await.until(
-                    START,
-                    () -> "a backup with the last event",
-                    () -> backupWith(backups, orders.getLast()).isPresent());
-            Path keys = Files.copy(data("m1").resolve("cluster/sealing.keys"), directory.resolve("kept.keys"));
-            lost.close();
-            Files.move(directory.resolve("m1"), directory.resolve("lost"));
-
-            init(" --restore " + backupWith(backups, orders.getLast()).orElseThrow() + " --sealing-keys " + keys);
-            isUp.set(true);
-            NodeProcess rebuilt = start("m1");
-
-            Await.until(START, () -> delivered + " after " + rebuilt.said(), () -> delivered.containsAll(orders));
-        } finally {
-            subscriber.stop(0);
-        }
-    }
-
-    private String publish(String body) throws IOException {
-        try (var socket = new Socket(InetAddress.getLoopbackAddress(), web)) {
-            socket.setSoTimeout(30_000);
-            String head = "POST / HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: " + body.length();
-            socket.getOutputStream().write((head + "\r\n\r\n" + body).getBytes(UTF_8));
-            return new String(socket.getInputStream().readAllBytes(), UTF_8);
-        }
-    }
-
-    @Test
     @Tag("exhaustive")
     @Timeout(600)
     void aStandaloneNodeBecomesAClusterThatIsRebuiltAfterTheLossOfEveryMachine() throws Exception {
@@ -335,11 +261,7 @@ final class ClusterSeedTest {
 
         String token = succeed("cluster token create --role node" + operator());
         succeed(token.substring(token.indexOf("cluster join"), token.indexOf(" --site SITE")) + placeOf("m2"));
-        Await.until(
-                START,
-                () -> "a backup with both machines",
-                () -> backupWith(backups, "machines/m2").isPresent());
-        Path backup = backupWith(backups, "machines/m2").orElseThrow();
+        Path backup = new BackupDirectory(backups).awaitBackupWith("machines/m2");
         Path keys = Files.copy(data("m1").resolve("cluster/sealing.keys"), directory.resolve("kept.keys"));
         Objects.requireNonNull(processes.remove("m1")).close();
         Files.move(directory.resolve("m1"), directory.resolve("lost"));
@@ -377,17 +299,6 @@ final class ClusterSeedTest {
         Await.until(
                 "the certificate",
                 () -> Attempt.at(() -> certificate(port, root)).equals(new Attempt.Made<>(expected)));
-    }
-
-    private static Optional<Path> backupWith(Path backups, String text) throws IOException {
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(Files.createDirectories(backups), "*.backup")) {
-            for (Path file : files) {
-                if (Files.readString(file, ISO_8859_1).contains(text)) {
-                    return Optional.of(file);
-                }
-            }
-            return Optional.empty();
-        }
     }
 
     @Test

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class NodeProcess implements AutoCloseable {
     private final Path log;
+    private final Process first;
     /** From the first to the one that serves now. */
     private final List<ProcessHandle> processes = new ArrayList<>();
 
@@ -43,7 +44,8 @@ public final class NodeProcess implements AutoCloseable {
         builder.environment().put("XDG_RUNTIME_DIR", folder.toString());
         builder.environment().remove("RUNTIME_DIRECTORY");
         builder.environment().putAll(more);
-        processes.add(builder.start().toHandle());
+        first = builder.start();
+        processes.add(first.toHandle());
     }
 
     /** What all of them said. */
@@ -58,6 +60,11 @@ public final class NodeProcess implements AutoCloseable {
     /** Waits for a line of the log. A cold JVM on a busy machine can take over the usual limit to become ready. */
     public void await(String event) throws Exception {
         Await.until(Duration.ofMinutes(3), () -> event + " in " + said(), () -> said().contains(event));
+    }
+
+    /** Waits for the first process to end, and returns its exit code. */
+    public int awaitExit() throws InterruptedException {
+        return first.waitFor();
     }
 
     /** The one that serves. */

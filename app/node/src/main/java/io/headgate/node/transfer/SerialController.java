@@ -2,12 +2,14 @@ package io.headgate.node.transfer;
 
 import io.headgate.base.Json;
 import io.headgate.dns.transfer.NodeOffers;
+import io.headgate.dns.transfer.RestoredSerial;
 import io.headgate.dns.transfer.SerialAssignment;
 import io.headgate.dns.transfer.SerialElection;
 import io.headgate.fleet.leader.ControllerContext;
 import io.headgate.fleet.leader.LeaderLease;
 import io.headgate.fleet.leader.SingletonController;
 import io.headgate.fleet.store.UnparsableRecordException;
+import io.headgate.replica.BackupRestore;
 import io.headgate.store.Bytes;
 import io.headgate.store.KeyRange;
 import io.headgate.store.KeyValue;
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class SerialController implements SingletonController<List<SerialController.Write>> {
     private static final String SERIALS = "/headgate/transfers/v1/serials/";
     private static final String OFFERS = "/headgate/transfers/v1/offers/";
-    static final KeyRange SERIAL_KEYS = KeyRange.prefix(Bytes.of(SERIALS));
+    private static final KeyRange SERIAL_KEYS = KeyRange.prefix(Bytes.of(SERIALS));
 
     /** Stays below etcd's limit of 128 operations in a transaction, with a comparison for each write. */
     private static final int MAX_WRITES = 50;
@@ -73,7 +75,8 @@ final class SerialController implements SingletonController<List<SerialControlle
             return List.of();
         }
         Store store = context.store();
-        publish(store, own, context.lease());
+        long published = publish(store, own, context.lease());
+        long nowSeconds = context.now().getEpochSecond();
         Map<String, Long> revisions = new HashMap<>();
         Map<String, SerialAssignment> stored = new HashMap<>();
         for (KeyValue found : store.range(SERIAL_KEYS, 0)) {
@@ -85,23 +88,28 @@ final class SerialController implements SingletonController<List<SerialControlle
         var election = new SerialElection(own, new FleetOffers(store), owner.isSettled());
         List<Write> writes = new ArrayList<>();
         for (String zone : own.zones().keySet()) {
-            SerialAssignment next = election.decide(
-                    zone, stored.get(zone), known.get(zone), context.now().getEpochSecond());
+            long assigned = revisions.getOrDefault(zone, 0L);
+            // A restore skips revisions. The nodes that knew the later serials may have been lost with the store.
+            SerialAssignment next = Optional.ofNullable(stored.get(zone))
+                    .filter(_ -> published - assigned >= BackupRestore.SKIPPED_REVISIONS)
+                    .map(restored -> RestoredSerial.after(restored, nowSeconds))
+                    .filter(raised -> raised.supersedes(known.get(zone)))
+                    .orElseGet(() -> election.decide(zone, stored.get(zone), known.get(zone), nowSeconds));
             if (next != null && writes.size() < MAX_WRITES) {
-                writes.add(new Write(zone, revisions.getOrDefault(zone, 0L), next));
+                writes.add(new Write(zone, assigned, next));
             }
         }
         return writes.isEmpty() ? List.of() : List.of(writes);
     }
 
-    private static void publish(Store store, NodeOffers own, long lease) {
+    /** Returns the revision at which the offers were written. */
+    private static long publish(Store store, NodeOffers own, long lease) {
         Bytes key = Bytes.of(OFFERS + own.node());
         Bytes value = Bytes.of(Json.line(own));
-        if (store.get(key)
+        return store.get(key)
                 .filter(found -> found.lease() == lease && found.value().equals(value))
-                .isEmpty()) {
-            store.put(key, value, lease);
-        }
+                .map(KeyValue::modRevision)
+                .orElseGet(() -> store.put(key, value, lease));
     }
 
     /** The watch delivers the new serials to this node like to every other. */
@@ -118,7 +126,7 @@ final class SerialController implements SingletonController<List<SerialControlle
         lease.resign();
     }
 
-    static <T> Optional<T> parse(KeyValue found, Class<T> type) {
+    private static <T> Optional<T> parse(KeyValue found, Class<T> type) {
         return UnparsableRecordException.tryParse(
                 found, value -> Objects.requireNonNull(Json.read(value.toArray(), type)));
     }

@@ -22,7 +22,6 @@ import io.headgate.member.ClusterBootstrap;
 import io.headgate.member.MemberFile;
 import io.headgate.member.MemberSelector;
 import io.headgate.member.PrivateMember;
-import io.headgate.node.transfer.SerialRebuild;
 import io.headgate.replica.BackupRestore;
 import io.headgate.replica.MemberIdentity;
 import io.headgate.replica.RunningMember;
@@ -46,7 +45,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -222,8 +220,6 @@ public final class StagedStore implements AutoCloseable {
             }
         }
         NodeRegistry.clear(store);
-        // Only those nodes knew the serials that secondaries may have got since.
-        SerialRebuild.raiseAll(store, Instant.now());
     }
 
     @Override
