@@ -16,6 +16,7 @@ import io.headgate.store.Member;
 import io.headgate.store.auth.AccessRights;
 import io.headgate.store.auth.AuthPrincipal;
 import io.headgate.store.auth.AuthState;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -44,11 +45,12 @@ final class AuthInterceptor implements ServerInterceptor {
     private final EtcdEventLoops loops;
     private final ClientCertificateNames certificates;
     private final boolean needsAuthentication;
+    private final Duration tokenTtl;
 
-    /** @param needsAuthentication see {@link EtcdServerSettings#needsAuthentication} */
     AuthInterceptor(
-            Member member, EtcdEventLoops loops, ClientCertificateNames certificates, boolean needsAuthentication) {
-        this.needsAuthentication = needsAuthentication;
+            Member member, EtcdEventLoops loops, ClientCertificateNames certificates, EtcdServerSettings settings) {
+        needsAuthentication = settings.needsAuthentication();
+        tokenTtl = settings.limits().authTokenTtl();
         this.member = member;
         this.loops = loops;
         this.certificates = certificates;
@@ -83,7 +85,7 @@ final class AuthInterceptor implements ServerInterceptor {
         return new EtcdCaller(
                 token == null
                         ? certificates.principal(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR))
-                        : AuthTokens.verify(auth.tokenKey(), token, Instant.now()),
+                        : AuthTokens.verify(auth.tokenKey(), token, Instant.now(), tokenTtl),
                 needsAuthentication);
     }
 

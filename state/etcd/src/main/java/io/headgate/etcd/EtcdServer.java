@@ -195,7 +195,7 @@ public final class EtcdServer implements AutoCloseable {
                 tls,
                 connections,
                 new RequireLeaderInterceptor(member, loops),
-                new AuthInterceptor(member, loops, certificates, settings.needsAuthentication()),
+                new AuthInterceptor(member, loops, certificates, settings),
                 hashing,
                 new PasswordLogin(member, hashing, settings.limits().authTokenTtl()),
                 new ResponseMemoryInterceptor(room, loops, slowClients),

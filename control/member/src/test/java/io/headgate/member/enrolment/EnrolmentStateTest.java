@@ -165,4 +165,12 @@ final class EnrolmentStateTest {
                 .extracting(ClusterCa::id)
                 .containsExactly("2");
     }
+
+    @Test
+    void aCaFromAClockThatWasAheadIsValidOnceThatIsCorrected() throws GeneralSecurityException {
+        ClusterCa next = ClusterCa.generate("2", List.of(member), issuer, NOW.plus(Duration.ofDays(400)));
+
+        assertThat(List.of(next.certificate(), next.crossCertificate()))
+                .allMatch(pem -> ClusterCa.parse(pem).getNotBefore().toInstant().isBefore(NOW));
+    }
 }

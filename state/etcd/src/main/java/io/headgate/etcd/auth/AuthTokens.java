@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
@@ -26,6 +27,9 @@ public final class AuthTokens {
     private static final int MAC_BYTES = 32;
     private static final int NAME_OFFSET = MAC_BYTES + 2 * Long.BYTES;
 
+    /** Another member may be configured to issue tokens for a day. */
+    private static final Duration EXPIRY_TOLERANCE = Duration.ofDays(1);
+
     private AuthTokens() {}
 
     /** Generates a signing key. */
@@ -43,8 +47,11 @@ public final class AuthTokens {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(token.array());
     }
 
-    /** Returns the holder of a token, or {@link AuthPrincipal#INVALID_TOKEN} if it is forged or expired. */
-    public static AuthPrincipal verify(AuthSecret key, String token, Instant now) {
+    /**
+     * Returns the holder of a token, or {@link AuthPrincipal#INVALID_TOKEN} if it is forged or expired, or would
+     * outlive {@code ttl} because the member that signed it had a clock that was ahead.
+     */
+    public static AuthPrincipal verify(AuthSecret key, String token, Instant now, Duration ttl) {
         byte[] bytes;
         try {
             bytes = Base64.getUrlDecoder().decode(token);
@@ -57,7 +64,8 @@ public final class AuthTokens {
             return AuthPrincipal.INVALID_TOKEN;
         }
         var claims = ByteBuffer.wrap(bytes).position(MAC_BYTES);
-        if (claims.getLong() <= now.toEpochMilli()) {
+        Instant expiry = Instant.ofEpochMilli(claims.getLong());
+        if (!expiry.isAfter(now) || expiry.isAfter(now.plus(ttl).plus(EXPIRY_TOLERANCE))) {
             return AuthPrincipal.INVALID_TOKEN;
         }
         String name = new String(bytes, NAME_OFFSET, bytes.length - NAME_OFFSET, StandardCharsets.UTF_8);
