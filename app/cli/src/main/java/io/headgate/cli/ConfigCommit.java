@@ -1,5 +1,6 @@
 package io.headgate.cli;
 
+import io.headgate.base.Backoff;
 import io.headgate.base.HostName;
 import io.headgate.configuration.objects.ConfigDiff;
 import io.headgate.configuration.objects.ConfigFiles;
@@ -36,7 +37,7 @@ import picocli.CommandLine.Option;
  */
 public final class ConfigCommit {
     private static final Duration DEFAULT_WAIT = Duration.ofSeconds(10);
-    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+    private static final Backoff RETRIES = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(1));
     private static final DurationBounds WAIT = new DurationBounds(Duration.ZERO, Duration.ofHours(1));
 
     @Mixin
@@ -88,17 +89,12 @@ public final class ConfigCommit {
 
     /** Attributes the change, with the user's message or else with {@code otherwise}. */
     public Attribution signature(String otherwise) {
-        return signed(client.author(), message.isEmpty() ? otherwise : message);
+        return client.attribution(message.isEmpty() ? otherwise : message);
     }
 
     /** Attributes a change to the current OS user, at the current time. */
     public static Attribution signed(String message) {
-        return signed(user(), message);
-    }
-
-    /** Attributes a change to an author, at the current time. */
-    public static Attribution signed(String author, String message) {
-        return new Attribution(Instant.now().truncatedTo(ChronoUnit.MILLIS).toString(), author, message);
+        return new Attribution(Instant.now().truncatedTo(ChronoUnit.MILLIS).toString(), user(), message);
     }
 
     /** Returns the current OS user and the host name, as {@code user@host}. */
@@ -160,7 +156,7 @@ public final class ConfigCommit {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         Set<String> told = new HashSet<>();
         try (ProgressReporter work = client.waiting(() -> "waiting for the nodes")) {
-            while (true) {
+            for (int failures = 1; ; failures++) {
                 try {
                     reportLostNodes(client, store);
                     return poll(client, new RolloutStatus(store, revision), timeout, deadlineNanos, told, work);
@@ -169,7 +165,7 @@ public final class ConfigCommit {
                         return client.failed("revision " + revision + " is stored, but the nodes' reports cannot be"
                                 + " read: " + unavailable.getMessage() + ". Check them with headgate nodes.");
                     }
-                    Thread.sleep(RETRY_DELAY);
+                    Thread.sleep(RETRIES.delay(failures));
                 }
             }
         }

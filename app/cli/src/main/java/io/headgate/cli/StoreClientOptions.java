@@ -12,6 +12,9 @@ import io.headgate.etcd.EtcdConnection;
 import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.StatusRequest;
 import io.headgate.etcd.EtcdProto.StatusResponse;
+import io.headgate.fleet.clock.ClockReading;
+import io.headgate.fleet.config.ConfigEditor.Attribution;
+import io.headgate.member.MemberClocks;
 import io.headgate.member.QuorumDiagnosis;
 import io.headgate.member.StoreConnectionSettings;
 import io.headgate.member.StoreEndpoint;
@@ -31,6 +34,8 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -113,6 +118,9 @@ public final class StoreClientOptions {
 
     /** Null until it is needed. */
     private @Nullable StoreConnectionSettings access;
+
+    /** Null until it is needed. */
+    private @Nullable InstantSource clock;
 
     private boolean hasQueriedStatus;
     private boolean isRenewalSkipped;
@@ -330,6 +338,24 @@ public final class StoreClientOptions {
         } catch (IOException e) {
             throw wrongFiles(e);
         }
+    }
+
+    /** Returns the clock for what a command dates: this machine's, unless the store's members have another time. */
+    public InstantSource clock() {
+        if (clock == null) {
+            Duration correction = MemberClocks.correction(access().memberClocks());
+            if (!correction.isZero()) {
+                warn("this machine's clock is " + ClockReading.describe(-correction.toSeconds())
+                        + " the store's. Using the store's time; check NTP here.");
+            }
+            clock = InstantSource.offset(InstantSource.system(), correction);
+        }
+        return clock;
+    }
+
+    /** Attributes a change to the {@link #author}, at the time of the {@link #clock}. */
+    public Attribution attribution(String message) {
+        return new Attribution(clock().instant().truncatedTo(ChronoUnit.MILLIS).toString(), author(), message);
     }
 
     private void renew(MachineCredentials credentials) {

@@ -402,7 +402,7 @@ public final class ConfigFollower implements AutoCloseable {
             owner.onNodes(all);
             traffic.updateNodes(sync, all, newest);
             FleetClock clock = traffic.clock();
-            if (clock.poll(NodeReport.clocks(all))) {
+            if (clock.poll(NodeReport.clocks(all), node.store()::memberClocks)) {
                 follower.wake();
             }
             sync.updateRegistry(all, clock.instant());

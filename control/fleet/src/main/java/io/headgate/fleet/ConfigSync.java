@@ -193,7 +193,7 @@ public final class ConfigSync implements AutoCloseable {
         return Objects.requireNonNull(lease).id();
     }
 
-    boolean isLeaseHeld() {
+    public boolean isLeaseHeld() {
         return lease != null && lease.isHeld();
     }
 

@@ -200,7 +200,7 @@ final class RecordBuildersTest {
                 .version("1.2.3")
                 .hasCache(true)
                 .openDoors(List.of("hosts.a"))
-                .clock(new ClockReading(1, 2, 3, 4))
+                .clock(new ClockReading(1, 2, 3, 4, 5))
                 .certificate(new NodeReport.CertificateFile("a.pem", Instant.EPOCH, Instant.EPOCH.plusSeconds(1)))
                 .traffic(new NodeTraffic(ServingState.SERVING, List.of(), List.of(), List.of(), 5, new TreeMap<>()))
                 .build();

@@ -6,6 +6,7 @@ import io.headgate.pki.FileReloader;
 import io.headgate.store.Store;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A node's one client of the key-value store, which all its features share. Thread-safe. */
@@ -42,6 +43,11 @@ public final class SharedStoreClient implements StoreAddress, AutoCloseable {
     @Override
     public @Nullable String leaderless() {
         return settings.leaderless();
+    }
+
+    @Override
+    public List<Duration> memberClocks() {
+        return settings.memberClocks();
     }
 
     @Override

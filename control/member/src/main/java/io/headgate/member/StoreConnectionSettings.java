@@ -111,6 +111,11 @@ public record StoreConnectionSettings(
     }
 
     @Override
+    public List<Duration> memberClocks() {
+        return MemberClocks.read(current());
+    }
+
+    @Override
     public EtcdStore connect(Duration timeout) throws IOException {
         var shared = new SharedStoreClient(this);
         try {

@@ -71,7 +71,7 @@ public final class DrillCoordinator {
 
     private final Environment around;
     private final DrillStore drills;
-    private final InstantSource clock = InstantSource.system();
+    private final InstantSource clock;
 
     /**
      * Where drills are run.
@@ -95,8 +95,9 @@ public final class DrillCoordinator {
         }
     }
 
-    public DrillCoordinator(Environment around) {
+    public DrillCoordinator(Environment around, InstantSource clock) {
         this.around = around;
+        this.clock = clock;
         this.drills = new DrillStore(around.store());
     }
 

@@ -284,7 +284,9 @@ public final class PracticeController implements SingletonController<PracticeCon
         DrillStore.practised(turn, new PracticeRecord(plan.name(), due.toString(), until.toString(), node, ""));
         turn.change(
                 List.of(new ConfigChange.Drain(
-                        plan.from(), SiteDrain.part(practice.percent(), practice.lasting()), DrainOwner.PRACTICE)),
+                        plan.from(),
+                        SiteDrain.part(practice.percent(), turn.time(), practice.lasting()),
+                        DrainOwner.PRACTICE)),
                 words);
         told.accept(words);
         Thread _ = Thread.ofVirtual().name("practice-" + plan.name()).start(() -> watch(plan, until));

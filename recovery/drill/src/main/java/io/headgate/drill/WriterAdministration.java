@@ -106,8 +106,8 @@ public record WriterAdministration(Store store) {
     }
 
     /** Records a writer in a new generation. Holds the runners' lease meanwhile, so that no run can start. */
-    public WriterRecord set(String name, String site, String user) throws InterruptedException {
-        return DrillRunner.inTurn(store, user + "/" + ProcessHandle.current().pid(), InstantSource.system(), lease -> {
+    public WriterRecord set(String name, String site, String user, InstantSource clock) throws InterruptedException {
+        return DrillRunner.inTurn(store, user + "/" + ProcessHandle.current().pid(), clock, lease -> {
             validate(name, site);
             return new WriterRepository(store).set(name, site, lease.time());
         });

@@ -10,7 +10,7 @@
  * Path file = Path.of("shop.yaml");
  * switch (PlanReader.read(file)) {
  *     case PlanResult.Valid plan -> {
- *         DrillReport report = new DrillCoordinator(environment).run(RunKind.REHEARSAL, plan, file, false);
+ *         DrillReport report = new DrillCoordinator(environment, clock).run(RunKind.REHEARSAL, plan, file, false);
  *         Files.writeString(page, DrillPage.html(report, List.of()));
  *     }
  *     case PlanResult.Invalid(var problems) -> problems.forEach(out::println);

@@ -246,7 +246,7 @@ final class MetricsTest {
             @Override
             public void report(StatusRows status) {
                 status.put(SharedConfigRow.RELATION, shared);
-                status.put(ClockStatus.RELATION, new ClockReading(0, 0, 1, /* offsetSeconds= */ 0));
+                status.put(ClockStatus.RELATION, new ClockReading(0, 0, 0, 1, /* offsetSeconds= */ 0));
                 status.put(
                         AnycastRow.RELATION,
                         new AnycastRow("192.0.2.10", /* isAnnounced= */ true, 1L, /* problem= */ null));

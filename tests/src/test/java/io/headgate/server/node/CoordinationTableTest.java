@@ -469,7 +469,7 @@ class CoordinationTableTest {
             steps: { a: { wait: 1s } }
             """, folder);
         var around = new DrillCoordinator.Environment(store, folder, "alone", List.of(), (_, _, _) -> {}, _ -> {});
-        return new DrillCoordinator(around)
+        return new DrillCoordinator(around, InstantSource.system())
                         .run(RunKind.DISASTER, plan, folder.resolve("plan.yaml"), /* isForced= */ true)
                         .run()
                         .id()

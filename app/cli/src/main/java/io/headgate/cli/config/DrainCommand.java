@@ -11,6 +11,7 @@ import io.headgate.store.Store;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
@@ -118,12 +119,12 @@ public final class DrainCommand implements Callable<Integer> {
         }
         ConfigChange.Drain change = spec.name().equals(DRAIN)
                 ? new ConfigChange.Drain(name, howDrained())
-                : ConfigChange.Drain.undrain(name, over);
+                : ConfigChange.Drain.undrain(name, now(), over);
         return commit(
                 change,
                 spec.name() + " site " + name,
                 (store, outcome) -> new ChangeInspector(store, commit.editor(new ConfigRepository(store), HERE))
-                        .warnings(change, outcome, Instant.now()));
+                        .warnings(change, outcome, now()));
     }
 
     private int changeEndpoint() throws InterruptedException {
@@ -159,10 +160,12 @@ public final class DrainCommand implements Callable<Integer> {
             DurationConverter.check(spec, FOR, lasting, SiteDrain.LASTING);
         }
         int percent = Integer.parseInt(part.group(1));
-        if (over == null) {
-            return SiteDrain.part(percent, lasting);
-        }
-        SiteDrain slowly = SiteDrain.slowly(over);
-        return new SiteDrain(slowly.since(), over, percent, lasting);
+        return over == null
+                ? SiteDrain.part(percent, now(), lasting)
+                : new SiteDrain(now().truncatedTo(ChronoUnit.SECONDS), over, percent, lasting);
+    }
+
+    private Instant now() {
+        return commit.client().clock().instant();
     }
 }

@@ -95,7 +95,7 @@ final class DrillConsole {
                 (run, step, question) -> ask(drills, run, step, question),
                 client::warn);
         try {
-            DrillReport report = work.with(new DrillCoordinator(around));
+            DrillReport report = work.with(new DrillCoordinator(around, client.clock()));
             if (page != null) {
                 DurableFiles.replaceTarget(page, DrillPage.html(report, history(drills, report)));
             }

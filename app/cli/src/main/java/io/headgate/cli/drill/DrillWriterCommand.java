@@ -69,7 +69,7 @@ final class DrillWriterCommand implements Callable<Integer> {
         if (!isYes && !confirm(before, writer)) {
             return client.failed("Nothing was changed. Answer yes at a terminal, or add --yes.");
         }
-        WriterRecord record = writers.set(dataStore, writer, client.author());
+        WriterRecord record = writers.set(dataStore, writer, client.author(), client.clock());
         client.warn("recorded " + record.describe() + "; waiting for the nodes");
         RoutingRollout.await(client.timeout(), () -> new RoutingRollout(store).withoutWriter(dataStore, _ -> true))
                 .ifPresent(client::warn);

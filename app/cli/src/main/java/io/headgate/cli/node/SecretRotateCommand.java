@@ -104,7 +104,7 @@ final class SecretRotateCommand implements Callable<Integer> {
             FleetSecrets now = new SecretFile(folder, _ -> {})
                     .change(known -> isNow
                             ? known.replace(drawn, signature.time(), signature.author())
-                            : withRoom(known)
+                            : withRoom(known, signature)
                                     .begin(drawn, signature.time(), signature.author(), keepOld)
                                     .useNext(Instant.now()));
             client.print(now.summary() + "\n", SecretCommand.Overview.of(now, List.of()));
@@ -117,8 +117,8 @@ final class SecretRotateCommand implements Callable<Integer> {
     }
 
     /** Without those that are over. */
-    private static FleetSecrets withRoom(FleetSecrets known) {
-        FleetSecrets left = known.at(Instant.now());
+    private static FleetSecrets withRoom(FleetSecrets known, Attribution signature) {
+        FleetSecrets left = known.at(Instant.parse(signature.time()));
         if (left.old().size() >= FleetSecrets.MAX_OLD) {
             throw new ConfigRejectedException(List.of(left.summary() + ". At most " + FleetSecrets.MAX_OLD
                     + " old secrets can be accepted. Wait for one to expire, or use --now to revoke them" + " all."));
@@ -132,7 +132,7 @@ final class SecretRotateCommand implements Callable<Integer> {
         if (there.isEmpty()) {
             return client.failed(SecretCommand.NONE);
         }
-        Attribution signature = ConfigCommit.signed(client.author(), "");
+        Attribution signature = client.attribution("");
         List<String> older = NodeReport.all(store).stream()
                 .filter(node -> node.secrets() == null)
                 .map(NodeReport::node)
@@ -154,7 +154,7 @@ final class SecretRotateCommand implements Callable<Integer> {
             // Running the command again after an interruption resumes the pending rotation.
             return known.next() != null
                     ? known
-                    : withRoom(known).begin(drawn, signature.time(), signature.author(), keepOld);
+                    : withRoom(known, signature).begin(drawn, signature.time(), signature.author(), keepOld);
         });
         client.warn(begun.summary()
                 + (isNow ? "; clients with a cookie are assigned an endpoint again, and OIDC sessions end" : ""));
@@ -172,7 +172,7 @@ final class SecretRotateCommand implements Callable<Integer> {
         FleetSecrets known = begun;
         while (true) {
             List<NodeReport> nodes = NodeReport.all(store);
-            known = shared.step(known, nodes, Instant.now());
+            known = shared.step(known, nodes, client.clock().instant());
             Set<String> missing = known.missing(nodes);
             boolean isUsedByAll = known.next() == null;
             for (NodeReport node : nodes) {

@@ -8,7 +8,6 @@ import io.headgate.rollout.state.RolloutRepository;
 import io.headgate.rollout.state.RolloutView;
 import io.headgate.store.Store;
 import io.headgate.telemetry.DisplayText;
-import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -133,7 +132,9 @@ public final class RolloutCommand {
             return client.withStore(store -> {
                 var actions = new RolloutActions(store);
                 return print(
-                        client, store, isFull ? actions.promote(client.author(), Instant.now()) : actions.advance());
+                        client,
+                        store,
+                        isFull ? actions.promote(client.author(), client.clock().instant()) : actions.advance());
             });
         }
     }
@@ -161,7 +162,8 @@ public final class RolloutCommand {
                 return admin.run(client, node -> new NodeRolloutClient(client, node).change("abort"));
             }
             return client.withStore(store -> {
-                Rollout aborted = new RolloutActions(store).abort(client.author() + " ended it", Instant.now());
+                Rollout aborted = new RolloutActions(store)
+                        .abort(client.author() + " ended it", client.clock().instant());
                 client.warn(new RolloutWatcher(client, store).awaitRevert(aborted));
                 return print(client, store, aborted);
             });

@@ -623,7 +623,8 @@ public final class ConfigApi implements NodeComponent {
     private Applied drain(Store store, Request request) {
         String site = request.parameter("site");
         Duration over = over(request);
-        var change = new ConfigChange.Drain(site, over == null ? SiteDrain.AT_ONCE : SiteDrain.slowly(over));
+        var change = new ConfigChange.Drain(
+                site, over == null ? SiteDrain.AT_ONCE : SiteDrain.slowly(clock.instant(), over));
         return change(
                 store,
                 request,
@@ -637,7 +638,7 @@ public final class ConfigApi implements NodeComponent {
         return change(
                 store,
                 request,
-                ConfigChange.Drain.undrain(site, over(request)),
+                ConfigChange.Drain.undrain(site, clock.instant(), over(request)),
                 "undrain site " + site,
                 _ -> List.of());
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The schedule for draining all or some clients from a site: gradually from a start time or all at once, and optionally
  * for a limited time.
  *
- * @param since the start time, by the clock of the process that requested the drain
+ * @param since the start time, by the fleet's time
  * @param over the time over which clients are moved away; zero for all at once
  * @param percent the share of clients to move, {@code 1..100}
  * @param lasting how long after {@code since} the clients return; null if the drain lasts until it is removed
@@ -41,7 +41,7 @@ public record SiteDrain(
      * The gradual return of a site's clients after a drain. Unlike a drain, it keeps no client from a site that is the
      * only one left.
      *
-     * @param since the start time, by the clock of the process that ended the drain
+     * @param since the start time, by the fleet's time
      * @param percent the share of the clients that are away until then, {@code 1..100}
      */
     public record Return(Instant since, Duration over, int percent) {
@@ -78,22 +78,21 @@ public record SiteDrain(
         PERCENT.check("percent", percent);
     }
 
-    /** From now on. */
-    public static SiteDrain slowly(Duration over) {
-        return new SiteDrain(Instant.now().truncatedTo(ChronoUnit.SECONDS), over);
+    /** Returns a gradual drain of all clients that starts at this time. */
+    public static SiteDrain slowly(Instant now, Duration over) {
+        return new SiteDrain(now.truncatedTo(ChronoUnit.SECONDS), over);
     }
 
-    /**
-     * Returns an immediate drain of a percentage of the clients.
-     *
-     * @param lasting null if the drain lasts until it is removed
-     */
-    public static SiteDrain part(int percent, @Nullable Duration lasting) {
-        return new SiteDrain(
-                lasting == null ? Instant.EPOCH : Instant.now().truncatedTo(ChronoUnit.SECONDS),
-                Duration.ZERO,
-                percent,
-                lasting);
+    /** Returns an immediate drain of a percentage of the clients, which lasts until it is removed. */
+    public static SiteDrain part(int percent) {
+        return new SiteDrain(Instant.EPOCH, Duration.ZERO, percent, /* lasting= */ null);
+    }
+
+    /** Like {@link #part(int)}, but limited to {@code lasting} from now unless that is null. */
+    public static SiteDrain part(int percent, Instant now, @Nullable Duration lasting) {
+        return lasting == null
+                ? part(percent)
+                : new SiteDrain(now.truncatedTo(ChronoUnit.SECONDS), Duration.ZERO, percent, lasting);
     }
 
     /**

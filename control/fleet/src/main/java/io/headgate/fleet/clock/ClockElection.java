@@ -1,6 +1,7 @@
 package io.headgate.fleet.clock;
 
 import io.headgate.fleet.clock.ClockReading.Peer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -16,15 +17,15 @@ import org.jspecify.annotations.Nullable;
  * when the clock jumps. It is measured when a peer's reading changes between two polls. A node asks for new readings
  * when it connects and when its clock jumps, and up to {@value #VOTERS} voters, the same for all nodes, respond.
  *
- * <p>The clock with which most voters agree wins. In a tie the lowest rank wins. A node takes the next rank when it
+ * <p>The clock with which most voters agree wins. In a tie the store's members decide, if at least two of them agree:
+ * one alone may be the machine with the wrong clock. Otherwise the lowest rank wins. A node takes the next rank when it
  * starts and when its clock jumps, and the last rank while it is outvoted, so the steadiest clock wins.
  *
  * <p>For example, west and east agree, and west's clock jumps ten days ahead. West continues the previous time by its
  * monotonic clock, and asks with a new rank. East responds and wins the tie. West then follows east's base.
  */
 final class ClockElection {
-    /** Clocks that differ by less agree. Well below the five minutes by which certificates are backdated. */
-    private static final long TOLERANCE_MILLIS = 60_000;
+    private static final long TOLERANCE_MILLIS = ClockReading.TOLERANCE.toMillis();
 
     /** A reading that changed between polls that are further apart has an unknown age. */
     private static final long MAX_POLL_GAP_MILLIS = 15_000;
@@ -57,7 +58,11 @@ final class ClockElection {
         }
     }
 
-    private record Vote(String node, long baseMillis, long rank) {}
+    private record Vote(String node, long baseMillis, long rank) {
+        long support(List<Long> bases) {
+            return bases.stream().filter(base -> agree(base, baseMillis)).count();
+        }
+    }
 
     private final String self;
     private final @Nullable String site;
@@ -68,6 +73,10 @@ final class ClockElection {
     /** The bases of the clocks that have been measured, by node. */
     private final Map<String, Long> bases = new HashMap<>();
 
+    /** The bases of the members' clocks; null unless they have been measured for the current tie. */
+    private @Nullable List<Long> memberBases;
+
+    private boolean needsMembers;
     private Result result = new Result(0, /* isShared= */ false, /* isSettled= */ false);
     private boolean hasConnected;
     private long rank;
@@ -81,6 +90,7 @@ final class ClockElection {
     private long polledAt;
     private long askedAt;
     private long heldSince;
+    private long membersReadAt;
 
     ClockElection(String self, @Nullable String site) {
         this.self = self;
@@ -94,7 +104,8 @@ final class ClockElection {
     /** Returns the reading for this node's report. */
     ClockReading reading() {
         boolean isOff = result.isShared && !agree(readBaseMillis, result.baseMillis);
-        return new ClockReading(readMillis, askedMillis, rank, isOff ? (readBaseMillis - result.baseMillis) / 1000 : 0);
+        return new ClockReading(
+                readMillis, readBaseMillis, askedMillis, rank, isOff ? (readBaseMillis - result.baseMillis) / 1000 : 0);
     }
 
     /**
@@ -116,7 +127,7 @@ final class ClockElection {
         heldSince = monotonicMillis;
     }
 
-    /** A recent reading, or a predecessor whose clock was right, lets the node work before the responses arrive. */
+    /** A recent reading, or a predecessor with the same right clock, lets the node work before any response. */
     private void start(List<Peer> all, long systemMillis, long monotonicMillis) {
         hasConnected = true;
         ClockReading previous = all.stream()
@@ -124,8 +135,9 @@ final class ClockElection {
                 .map(Peer::reading)
                 .findAny()
                 .orElse(null);
-        rank = previous == null ? nextRank() : previous.rank();
-        boolean isConfirmed = (previous != null && previous.offsetSeconds() == 0)
+        boolean isSameClock = previous != null && agree(previous.baseMillis(), systemMillis - monotonicMillis);
+        rank = previous != null && isSameClock ? previous.rank() : nextRank();
+        boolean isConfirmed = (previous != null && isSameClock && previous.offsetSeconds() == 0)
                 || seen.values().stream()
                         .anyMatch(other -> other.offsetSeconds() == 0 && agree(other.millis(), systemMillis));
         result = new Result(
@@ -157,6 +169,19 @@ final class ClockElection {
         elect(voters, ownBase, monotonicMillis);
     }
 
+    /** Returns whether the last poll found a tie, which waits for {@link #members} and another poll. */
+    boolean needsMembers() {
+        return needsMembers;
+    }
+
+    /** Takes the times by which the clocks of the store's members are ahead of the system clock. */
+    void members(List<Duration> offsets, long systemMillis, long monotonicMillis) {
+        memberBases = offsets.stream()
+                .map(offset -> systemMillis + offset.toMillis() - monotonicMillis)
+                .toList();
+        membersReadAt = monotonicMillis;
+    }
+
     private boolean isRepeatDue(long monotonicMillis) {
         return monotonicMillis - askedAt >= REPEAT_MILLIS;
     }
@@ -167,6 +192,7 @@ final class ClockElection {
             return false;
         }
         bases.clear();
+        memberBases = null;
         return true;
     }
 
@@ -213,15 +239,26 @@ final class ClockElection {
                 votes.add(new Vote(voter.node(), base, voter.reading().rank()));
             }
         }
+        List<Long> voted = votes.stream().map(Vote::baseMillis).toList();
+        long most = votes.stream().mapToLong(vote -> vote.support(voted)).max().orElseThrow();
+        List<Vote> leading =
+                votes.stream().filter(vote -> vote.support(voted) == most).toList();
+        boolean isTie = leading.stream().anyMatch(vote -> !agree(vote.baseMillis, leading.getFirst().baseMillis));
+        if (!isTie || monotonicMillis - membersReadAt >= REPEAT_MILLIS) {
+            memberBases = null;
+        }
+        needsMembers = isTie && memberBases == null;
+        if (needsMembers) {
+            return;
+        }
         if (votes.size() == 1) {
             decideAlone(ownBase, monotonicMillis);
             return;
         }
-        Comparator<Vote> bySupport = Comparator.comparingLong(candidate -> votes.stream()
-                .filter(vote -> agree(vote.baseMillis, candidate.baseMillis))
-                .count());
-        Vote winner = votes.stream()
-                .min(bySupport.reversed().thenComparingLong(Vote::rank).thenComparing(Vote::node))
+        List<Long> members = Objects.requireNonNullElse(memberBases, List.of());
+        Comparator<Vote> byMembers = Comparator.comparingLong(vote -> Math.max(1, vote.support(members)));
+        Vote winner = leading.stream()
+                .min(byMembers.reversed().thenComparingLong(Vote::rank).thenComparing(Vote::node))
                 .orElseThrow();
         boolean isOutvoted = !agree(winner.baseMillis, ownBase);
         if (isOutvoted || rank == OUTVOTED) {

@@ -3,11 +3,13 @@ package io.headgate.fleet.clock;
 import io.headgate.fleet.clock.ClockReading.Peer;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,10 +62,18 @@ public final class FleetClock implements InstantSource {
         update();
     }
 
-    /** Takes the readings that the store has now, and returns whether {@link #reading} has changed. */
-    public boolean poll(List<Peer> all) {
+    /**
+     * Takes the readings that the store has now, and returns whether {@link #reading} has changed.
+     *
+     * @param members returns the offsets of the store's members from this machine's clock; called only in a tie
+     */
+    public boolean poll(List<Peer> all, Supplier<List<Duration>> members) {
         ClockReading before = reading;
         election.poll(all, system.millis(), monotonicMillis());
+        if (election.needsMembers()) {
+            election.members(members.get(), system.millis(), monotonicMillis());
+            election.poll(all, system.millis(), monotonicMillis());
+        }
         update();
         return !reading.equals(before);
     }

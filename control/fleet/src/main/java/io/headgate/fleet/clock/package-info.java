@@ -9,8 +9,9 @@
  * <p>A node with a wrong clock corrects its time instead of giving up leadership, because some work has only one
  * candidate, such as scaling the site of which it is the only node.
  *
- * <p>Readings travel in the nodes' reports, because gossip is optional, and etcd does not return its time. They are
- * written when a node connects or a clock jumps, so an idle fleet writes nothing.
+ * <p>Readings travel in the nodes' reports, because gossip is optional, and etcd's API has no time. They are
+ * written when a node connects or a clock jumps, so an idle fleet writes nothing. The store's members, which include
+ * witnesses, are queried over HTTP, and only in a tie.
  *
  * <p>A node verifies certificates and tokens, and signs its own DNS responses, by its own clock. A majority of wrong
  * clocks then cannot make a correct node accept an expired certificate or token.

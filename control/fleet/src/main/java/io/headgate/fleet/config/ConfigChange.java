@@ -55,12 +55,12 @@ public sealed interface ConfigChange {
         }
 
         /** Returns an operator's undrain, which is gradual from now unless {@code over} is null. */
-        public static Drain undrain(String site, @Nullable Duration over) {
+        public static Drain undrain(String site, Instant now, @Nullable Duration over) {
             return new Drain(
                     site,
                     /* how= */ null,
                     DrainOwner.OPERATOR,
-                    over == null ? null : SiteDrain.Return.startingAt(Instant.now(), over));
+                    over == null ? null : SiteDrain.Return.startingAt(now, over));
         }
 
         /** Creates an operator's change. */

@@ -3,6 +3,7 @@ package io.headgate.fleet.store;
 import io.headgate.store.Store;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The address of a store and the means to connect to it. {@code toString} describes it for operators. */
@@ -22,5 +23,10 @@ public interface StoreAddress {
     /** Queries the members for why there is no leader, which may take seconds. Null if there is one, or if unknown. */
     default @Nullable String leaderless() {
         return null;
+    }
+
+    /** Returns the times by which the members' clocks are ahead of this machine's. May omit some, and take seconds. */
+    default List<Duration> memberClocks() {
+        return List.of();
     }
 }

@@ -21,6 +21,8 @@ class FleetClockTest {
     private final List<Node> nodes = new ArrayList<>();
     private Instant now = Instant.parse("2030-01-01T00:00:00Z");
     private int writes;
+    private List<Integer> membersDaysAhead = List.of();
+    private int memberReads;
 
     private final class Node {
         final String name;
@@ -48,9 +50,16 @@ class FleetClockTest {
         }
 
         void poll() {
-            if (clock.poll(List.copyOf(store.values()))) {
+            if (clock.poll(List.copyOf(store.values()), this::readMembers)) {
                 publish();
             }
+        }
+
+        List<Duration> readMembers() {
+            memberReads++;
+            return membersDaysAhead.stream()
+                    .map(days -> Duration.ofDays(days).minus(error))
+                    .toList();
         }
 
         void publish() {
@@ -116,6 +125,17 @@ class FleetClockTest {
     }
 
     @Test
+    void aMachineThatRebootsWithAWrongClockDoesNotInheritTheTrustInItsReport() {
+        var crashed = new Node("a", 0);
+        var _ = new Node("b", 0);
+        run(1000);
+        nodes.remove(crashed);
+
+        assertThat(new Node("a", 40).clock.isSettled()).isFalse();
+        runWithTheRightTime(100);
+    }
+
+    @Test
     void anOutvotedClockDoesNotWinBecauseTheOtherNodeRestarts() {
         var right = new Node("b", 0);
         var _ = new Node("a", 10);
@@ -125,6 +145,34 @@ class FleetClockTest {
 
         var _ = new Node("b", 0);
         run(3);
+        runWithTheRightTime(100);
+    }
+
+    @Test
+    void theMembersDecideBetweenTwoNodesOfWhichTheWrongOneStartedFirst() {
+        membersDaysAhead = List.of(10, 0, 0);
+        var wrong = new Node("a", 10);
+        run(100);
+        var right = new Node("b", 0);
+        for (int i = 0; i < 3; i++) {
+            run(1);
+            assertThat(right.isRight()).isTrue();
+        }
+        runWithTheRightTime(100);
+        assertThat(nodes)
+                .filteredOn(node -> node.clock.reading().problem() != null)
+                .containsExactly(wrong);
+        // Each node, once a minute.
+        assertThat(memberReads).isEqualTo(8);
+    }
+
+    @Test
+    void oneMemberDoesNotDecide() {
+        var member = new Node("a", 0);
+        var _ = new Node("b", 0);
+        run(5);
+        member.error = Duration.ofDays(10);
+        membersDaysAhead = List.of(10);
         runWithTheRightTime(100);
     }
 
@@ -193,5 +241,6 @@ class FleetClockTest {
         run(1000);
 
         assertThat(writes).isEqualTo(2);
+        assertThat(memberReads).isZero();
     }
 }

@@ -135,7 +135,7 @@ final class CarriedFilesTest {
                 + " networks } }, zones: { a.test: { file: ./zone } } }");
         var elsewhere = new ConfigEditor(repository, ConfigFiles.elsewhere(directory.resolve("nowhere")));
 
-        elsewhere.apply(List.of(new ConfigChange.Drain("east", SiteDrain.part(50, null))), false, SIGNATURE);
+        elsewhere.apply(List.of(new ConfigChange.Drain("east", SiteDrain.part(50))), false, SIGNATURE);
         Outcome pruned = elsewhere.apply(
                 new EditRequest(
                         ConfigObjects.split(elsewhere.document(repository.newest(), Set.of())),

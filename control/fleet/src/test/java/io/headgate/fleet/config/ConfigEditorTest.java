@@ -33,6 +33,7 @@ import io.headgate.store.KeyRange;
 import io.headgate.store.MemberStore;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -231,7 +232,9 @@ class ConfigEditorTest {
                 case 0 -> {
                     decide(
                             site,
-                            tc.draw(booleans(), "slowly") ? SiteDrain.slowly(Duration.ofHours(1)) : SiteDrain.AT_ONCE);
+                            tc.draw(booleans(), "slowly")
+                                    ? SiteDrain.slowly(Instant.EPOCH.plusSeconds(1), Duration.ofHours(1))
+                                    : SiteDrain.AT_ONCE);
                     expected.put(site, true);
                 }
                 case 1 -> {

@@ -166,12 +166,12 @@ class GradualReturnTest {
 
     @Test
     void aReturnContinuesDownToAPartialDrainWhichKeepsItsOwner() {
-        drain(DRILL, SiteDrain.part(20, null));
+        drain(DRILL, SiteDrain.part(20));
         drain(AUTOMATIC, SiteDrain.AT_ONCE);
         undrainAt(0, AUTOMATIC);
         assertThat(away(0, 5, 10)).containsExactly(100, 50, 20);
 
-        drain(OPERATOR, SiteDrain.part(30, null));
+        drain(OPERATOR, SiteDrain.part(30));
         assertThat(away(0, 5, 10)).containsExactly(100, 50, 30);
 
         apply(new ConfigChange.EndReturn("east", Return.startingAt(NOON, RAMP)));

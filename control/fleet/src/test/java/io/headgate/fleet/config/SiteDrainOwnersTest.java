@@ -40,7 +40,7 @@ class SiteDrainOwnersTest {
     private static final Instant NOON = Instant.parse("2030-01-01T12:00:00Z");
     private static final SiteDrain GRADUAL = new SiteDrain(NOON, Duration.ofMinutes(10));
     private static final SiteDrain TIMED = new SiteDrain(NOON, Duration.ZERO, 50, Duration.ofMinutes(10));
-    private static final SiteDrain TENTH = SiteDrain.part(10, /* lasting= */ null);
+    private static final SiteDrain TENTH = SiteDrain.part(10);
 
     private final EphemeralMember member = new EphemeralMember();
     private final MemberStore store = new MemberStore(member, Duration.ofSeconds(20));

@@ -102,7 +102,7 @@ class WrongClockSimulationTest {
 
         void poll() {
             if (node.isLive()) {
-                boolean _ = clock.poll(List.copyOf(fleet.reports.values()));
+                boolean _ = clock.poll(List.copyOf(fleet.reports.values()), List::of);
                 fleet.reports.put(name, new ClockReading.Peer(name, /* site= */ null, clock.reading()));
                 if (clock.isSettled() || !comparesClocks) {
                     node.manager().resume();

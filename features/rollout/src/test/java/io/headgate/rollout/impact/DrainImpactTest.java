@@ -34,7 +34,7 @@ final class DrainImpactTest {
     }
 
     private static Optional<DrainImpact> impact(String file, int percent) {
-        return DrainImpact.of(read(file), "east", SiteDrain.part(percent, /* lasting= */ null), Instant.EPOCH);
+        return DrainImpact.of(read(file), "east", SiteDrain.part(percent), Instant.EPOCH);
     }
 
     private static List<String> warnings(String file, int percent, NodeFindings... nodes) {

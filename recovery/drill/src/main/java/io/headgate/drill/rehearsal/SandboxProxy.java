@@ -144,7 +144,7 @@ final class SandboxProxy {
                     /* base= */ null,
                     /* force= */ true);
             editor.apply(whole, signature);
-            var change = new ConfigChange.Drain(plan.from(), SiteDrain.part(percent, /* lasting= */ null));
+            var change = new ConfigChange.Drain(plan.from(), SiteDrain.part(percent));
             editor.apply(List.of(change), /* force= */ false, signature);
             text = ProxyConfigSnapshot.read((Path) null, store, doors.folder()).text();
         }

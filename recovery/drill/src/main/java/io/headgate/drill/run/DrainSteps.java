@@ -194,7 +194,7 @@ record DrainSteps(DrillPlan plan, Store store, Path folder) {
         String words = isReturn
                 ? percent + "% of " + site + "'s clients are back"
                 : gone + "% of " + site + "'s clients go to " + run.to();
-        change(order, site, gone == 0 ? null : SiteDrain.part(gone, lasting), words);
+        change(order, site, gone == 0 ? null : SiteDrain.part(gone, order.turn().time(), lasting), words);
         var shared = new ConfigRepository(store);
         String others = gone == 100 ? "" : shared.drains(shared.newest(), site).fullDrainsBesides(DrainOwner.DRILL);
         if (others.isEmpty()) {
@@ -256,7 +256,7 @@ record DrainSteps(DrillPlan plan, Store store, Path folder) {
         // The drill adopts a drain that is as fast as its own, so that clients that have left do not return.
         SiteDrain drain = drainOf(run.from());
         if (drain == null || !drain.isWhole() || drain.over().compareTo(over) > 0) {
-            drain = SiteDrain.slowly(over);
+            drain = SiteDrain.slowly(order.turn().time(), over);
         }
         change(order, run.from(), drain, "draining " + run.from() + " over " + DurationBounds.format(over));
         long left = Duration.between(order.turn().time(), drain.since().plus(drain.over()))

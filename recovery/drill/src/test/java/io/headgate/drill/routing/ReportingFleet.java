@@ -76,7 +76,7 @@ final class ReportingFleet implements AutoCloseable {
     }
 
     void drainEast(int percent) {
-        editor.apply(List.of(new ConfigChange.Drain("east", SiteDrain.part(percent, null))), /* force= */ true, AUTHOR);
+        editor.apply(List.of(new ConfigChange.Drain("east", SiteDrain.part(percent))), /* force= */ true, AUTHOR);
     }
 
     /** Publishes the report of a site's node, which serves the newest revision; without traffic, as release 0.3.0. */

@@ -41,6 +41,7 @@ import io.headgate.telemetry.ReadinessFinding.Severity;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -121,7 +122,8 @@ class ScaledTargetTest {
                         poll();
                         afterPoll.run();
                     }
-                }));
+                }),
+                InstantSource.system());
     }
 
     private OperatorPrompt answering(String answer) {

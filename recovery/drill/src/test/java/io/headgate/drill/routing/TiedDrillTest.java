@@ -98,7 +98,8 @@ class TiedDrillTest {
         OperatorPrompt yes = (run, step, _) ->
                 new DrillStore(fleet.store).say(run, new OperatorSignal(OperatorSignal.YES, step, "tester"));
         return new DrillCoordinator(
-                        new DrillCoordinator.Environment(fleet.store, directory, "tester", List.of(), yes, _ -> {}))
+                        new DrillCoordinator.Environment(fleet.store, directory, "tester", List.of(), yes, _ -> {}),
+                        InstantSource.system())
                 .run(kind, plan, directory.resolve("plan.yaml"), /* isForced= */ kind != RunKind.DISASTER);
     }
 
@@ -231,7 +232,8 @@ class TiedDrillTest {
         assertThatThrownBy(() -> run(RunKind.DISASTER, orders("east")))
                 .hasMessageContaining("drill writer orders --set");
 
-        WriterRecord set = new WriterAdministration(fleet.store).set("orders", "east", "tester");
+        WriterRecord set =
+                new WriterAdministration(fleet.store).set("orders", "east", "tester", InstantSource.system());
         assertThat(critical()).isEmpty();
         assertThat(new FailoverLedger(fleet.store, "orders").known().generation())
                 .isEqualTo(set.generation());

@@ -22,6 +22,7 @@ import io.headgate.writer.WriterRepository;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
@@ -57,7 +58,8 @@ class UnreadyTargetTest {
             new DrillStore(fleet.store).say(run, new OperatorSignal(OperatorSignal.YES, step, "tester"));
         };
         return new DrillCoordinator(
-                        new DrillCoordinator.Environment(fleet.store, directory, "tester", List.of(), yes, _ -> {}))
+                        new DrillCoordinator.Environment(fleet.store, directory, "tester", List.of(), yes, _ -> {}),
+                        InstantSource.system())
                 .run(kind, plan, directory.resolve("plan.yaml"), /* isForced= */ false);
     }
 

@@ -88,7 +88,8 @@ class DrillDrainsTest {
 
     private DrillCoordinator coordinator() {
         return new DrillCoordinator(
-                new DrillCoordinator.Environment(store, directory, "tester", List.of(), (_, _, _) -> {}, _ -> {}));
+                new DrillCoordinator.Environment(store, directory, "tester", List.of(), (_, _, _) -> {}, _ -> {}),
+                InstantSource.system());
     }
 
     private List<String> failbackFindings() {

@@ -144,7 +144,8 @@ class RunbookTest {
                             objects, Set.of(), /* isWhole= */ true, /* base= */ null, /* force= */ false),
                     new ConfigEditor.Attribution(Instant.EPOCH.toString(), "tester", ""));
             var drills = new DrillCoordinator(
-                    new DrillCoordinator.Environment(store, directory, "tester", List.of(), (_, _, _) -> {}, _ -> {}));
+                    new DrillCoordinator.Environment(store, directory, "tester", List.of(), (_, _, _) -> {}, _ -> {}),
+                    InstantSource.system());
             var plan = (PlanResult.Valid) read("move: { shift: 100% }");
             Path file = directory.resolve("plan.yaml");
             drills.run(RunKind.FAILOVER, plan, file, /* isForced= */ true);
@@ -176,7 +177,7 @@ class RunbookTest {
                 var store = new MemberStore(member, Duration.ofSeconds(30))) {
             var around =
                     new DrillCoordinator.Environment(store, directory, "tester", List.of(), (_, _, _) -> {}, _ -> {});
-            return new DrillCoordinator(around)
+            return new DrillCoordinator(around, InstantSource.system())
                     .run(kind, (PlanResult.Valid) read(steps), directory.resolve("plan.yaml"), /* isForced= */ true);
         }
     }

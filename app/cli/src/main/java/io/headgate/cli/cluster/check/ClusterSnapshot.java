@@ -5,11 +5,11 @@ import io.headgate.fleet.config.ConfigRevision;
 import io.headgate.fleet.membership.NodeRegistry;
 import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.membership.RolloutStatus.NodeAnswer;
+import io.headgate.member.ClockOffset;
 import io.headgate.member.backup.BackupRecord;
 import io.headgate.member.enrolment.ClusterInventory;
 import io.headgate.member.enrolment.MachineRole;
 import io.headgate.pki.CertificateValidity;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -76,9 +76,6 @@ record ClusterSnapshot(
         LOOPBACK,
         ANY
     }
-
-    /** The bounds of the time by which another clock is ahead of this machine's. */
-    record ClockOffset(Duration min, Duration max) {}
 
     /** The running nodes with their results for the newest revision, and the lost and stopped ones. */
     record Nodes(ConfigRevision newest, List<NodeAnswer> running, List<NodeRegistry.Entry> absent) {

@@ -6,13 +6,13 @@ import static io.headgate.cli.cluster.check.ClusterFinding.unknown;
 import static io.headgate.cli.cluster.check.ClusterFinding.warning;
 
 import io.headgate.cli.cluster.check.ClusterFinding.Level;
-import io.headgate.cli.cluster.check.ClusterSnapshot.ClockOffset;
 import io.headgate.cli.cluster.check.ClusterSnapshot.DataFormat;
 import io.headgate.cli.cluster.check.ClusterSnapshot.MemberState;
 import io.headgate.cli.cluster.check.ClusterSnapshot.Nodes;
 import io.headgate.cli.cluster.check.ClusterSnapshot.StoreMemberView;
 import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.membership.NodeRow;
+import io.headgate.member.ClockOffset;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

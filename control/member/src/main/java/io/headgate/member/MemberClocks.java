@@ -1,0 +1,69 @@
+package io.headgate.member;
+
+import io.headgate.fleet.clock.ClockReading;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Compares this machine's clock with those of a store's members. Stateless. */
+public final class MemberClocks {
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    private MemberClocks() {}
+
+    /**
+     * Returns the times by which the members' clocks are ahead of this machine's. Blocks until most of them agree with
+     * it, or for two seconds if a member is silent and the others do not.
+     */
+    static List<Duration> read(StoreConnectionSettings store) {
+        BlockingQueue<Optional<Duration>> responses = new LinkedBlockingQueue<>();
+        for (StoreEndpoint member : store.endpoints()) {
+            var port = new MemberClientPort(
+                    store, new StoreEndpoint(member.host(), member.port(), store.isTls()), TIMEOUT);
+            Thread _ = Thread.ofVirtual().name("member-clock").start(() -> responses.add(offset(port)));
+        }
+        int members = store.endpoints().size();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
+        List<Duration> offsets = new ArrayList<>();
+        try {
+            for (int i = 0; i < members && support(Duration.ZERO, offsets) <= members / 2; i++) {
+                Optional<Duration> response = responses.poll(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+                if (response != null) {
+                    response.ifPresent(offsets::add);
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        return offsets;
+    }
+
+    private static Optional<Duration> offset(MemberClientPort port) {
+        try {
+            return Optional.of(port.clock().min());
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the offset with which most members agree; zero unless more agree with it than with this machine. */
+    public static Duration correction(List<Duration> offsets) {
+        return Stream.concat(Stream.of(Duration.ZERO), offsets.stream())
+                .max(Comparator.<Duration>comparingLong(candidate -> support(candidate, offsets))
+                        .thenComparing(Duration::abs, Comparator.reverseOrder()))
+                .orElseThrow();
+    }
+
+    private static long support(Duration candidate, List<Duration> offsets) {
+        return offsets.stream()
+                .filter(offset -> offset.minus(candidate).abs().compareTo(ClockReading.TOLERANCE) <= 0)
+                .count();
+    }
+}

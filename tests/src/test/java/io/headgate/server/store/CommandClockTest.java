@@ -1,0 +1,60 @@
+package io.headgate.server.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.server.testing.NodeProcess;
+import io.headgate.server.testing.RunningStore;
+import io.headgate.testkit.Counterparts;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Commands on a machine whose clock is wrong. */
+@Tag("system-store")
+final class CommandClockTest {
+    private static final Pattern TIME = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z");
+
+    @Test
+    void aDrainAndItsRevisionGetTheStoresTime(@TempDir Path directory) throws Exception {
+        Counterparts.require("faketime");
+        Process query = new ProcessBuilder("faketime", "-m", "now", "printenv", "LD_PRELOAD").start();
+        Map<String, String> ahead = Map.of(
+                "LD_PRELOAD", new String(query.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip(),
+                "FAKETIME", "+10d",
+                "FAKETIME_DONT_FAKE_MONOTONIC", "1",
+                "FAKETIME_FORCE_MONOTONIC_FIX", "0");
+        Path file = Files.writeString(directory.resolve("shop.yaml"), """
+            sites: { east: {}, west: {} }
+            listeners: { web: { bind: "127.0.0.1:1" } }
+            hosts: { "*": { routes: [{ respond: { body: ok } }] } }
+            """);
+        try (RunningStore store = RunningStore.in(directory.resolve("store"))) {
+            String endpoints = "--endpoints=" + store.endpoint;
+            assertThat(RunningStore.headgate("apply", file.toString(), endpoints)
+                            .exitCode())
+                    .isZero();
+
+            try (var drain =
+                    new NodeProcess(directory, ahead, List.of("drain", "site", "east", "--for=1h", endpoints))) {
+                assertThat(drain.awaitExit()).as(drain.said()).isZero();
+                assertThat(drain.said()).contains("this machine's clock is 10 days ahead of the store's");
+            }
+
+            String stored = RunningStore.headgate("history", endpoints).out()
+                    + RunningStore.headgate("get", "sites", endpoints).out();
+            Instant tomorrow = Instant.now().plus(Duration.ofDays(1));
+            assertThat(TIME.matcher(stored).results().map(time -> Instant.parse(time.group())))
+                    .as(stored)
+                    .hasSize(3)
+                    .allMatch(tomorrow::isAfter);
+        }
+    }
+}
