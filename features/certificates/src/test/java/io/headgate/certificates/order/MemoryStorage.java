@@ -50,6 +50,14 @@ public final class MemoryStorage implements EntryStorage {
         return new MemoryStorage(shared, name);
     }
 
+    /** Closes this view, and returns that of the node's next process, which starts with the entries on its disk. */
+    public MemoryStorage restart() {
+        close();
+        MemoryStorage next = join(node);
+        next.seen = seen;
+        return next;
+    }
+
     /** Returns the stored entries. */
     public SortedMap<String, Entry> entries() {
         synchronized (shared) {
@@ -88,6 +96,9 @@ public final class MemoryStorage implements EntryStorage {
         synchronized (shared) {
             this.listener = listener;
             shared.live.add(this);
+            if (!seen.isEmpty()) {
+                listener.changed(seen, Set.of());
+            }
             deliver();
         }
     }

@@ -6,6 +6,7 @@ import io.headgate.server.simulation.SiteEvent.Kind;
 import io.headgate.simulation.Client;
 import io.headgate.simulation.ClientEnvironment;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.EnumSet;
 import java.util.List;
@@ -79,6 +80,9 @@ final class FailoverDirector implements Client<ClusterMessage, List<SiteEvent>> 
     private void tick() {
         invariants.sample();
         world.nodes().stream().filter(FailoverNode::isServing).forEach(invariants::checkRouting);
+        world.expireCertificateLeases();
+        Instant now = Instant.ofEpochMilli(environment.wallMillis());
+        world.nodes().forEach(node -> invariants.checkCertificate(node, now));
         FailoverWorld.SITES.forEach(world::replicate);
         SortedSet<String> problems = new TreeSet<>();
         for (CachingShopper shopper : shoppers) {
@@ -86,6 +90,16 @@ final class FailoverDirector implements Client<ClusterMessage, List<SiteEvent>> 
                 if (!shopper.write(host, environment.random())) {
                     problems.add("writes to " + host + " fail");
                 }
+            }
+        }
+        for (FailoverNode node : world.nodes()) {
+            if (!node.certificate()
+                    .map(served -> FailoverInvariants.isValid(served, now))
+                    .orElse(false)) {
+                problems.add(node.name() + " has no valid certificate");
+            }
+            if (node.isOutvoted()) {
+                problems.add(node.name() + " reports a wrong clock");
             }
         }
         hasStarted |=

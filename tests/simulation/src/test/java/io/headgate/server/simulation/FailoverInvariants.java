@@ -1,10 +1,12 @@
 package io.headgate.server.simulation;
 
+import io.headgate.certificates.model.IssuedCertificate;
 import io.headgate.fleet.config.DrainOwner;
 import io.headgate.fleet.leader.SiteFailoverController;
 import io.headgate.server.simulation.FailoverWorld.Channel;
 import io.headgate.writer.WriterRecord;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,6 +28,8 @@ final class FailoverInvariants {
     static final String ANSWERS_WORK = "a name server prefers a working site that no person has drained";
     static final String DRAIN_LASTS = "a disaster's drain is never ended automatically";
 
+    static final String VALID_CERTIFICATE = "a node whose clock is right serves only valid certificates";
+    static final String OUTVOTED = "a node finds that its clock is wrong";
     static final String REJECTED = "a serving node rejects a revision";
     static final String TWO_WRITERS = "without agents there are two writers";
     static final String LEASE_ENDS = "an agent stops a writer that has lost the store";
@@ -170,6 +174,22 @@ final class FailoverInvariants {
                         .ifPresent(site -> require(site.equals(expected), FOLLOWS_PROMOTION, node.name()));
             }
         }
+    }
+
+    /** Checks the certificate that a node serves against the true time. */
+    void checkCertificate(FailoverNode node, Instant now) {
+        world.probes().sometimes(node.isOutvoted(), OUTVOTED);
+        if (node.hasHadOnlyTheRightTime()) {
+            node.certificate()
+                    .ifPresent(served -> require(
+                            isValid(served, now),
+                            VALID_CERTIFICATE,
+                            node.name() + " at " + now + ": " + served.notBefore() + " to " + served.notAfter()));
+        }
+    }
+
+    static boolean isValid(IssuedCertificate certificate, Instant now) {
+        return !now.isBefore(certificate.notBefore()) && now.isBefore(certificate.notAfter());
     }
 
     private void checkUntied(FailoverNode node, String answer) {

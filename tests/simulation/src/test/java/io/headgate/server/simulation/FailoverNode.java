@@ -2,6 +2,8 @@ package io.headgate.server.simulation;
 
 import io.headgate.balance.EndpointHealth;
 import io.headgate.base.task.TaskSupervisor;
+import io.headgate.certificates.model.IssuedCertificate;
+import io.headgate.certificates.order.PolledCertificates;
 import io.headgate.configuration.ConfigReloader;
 import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.ConfigSource;
@@ -10,6 +12,7 @@ import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.read.ConfigCache;
 import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.fleet.ConfigSync;
+import io.headgate.fleet.clock.FleetClock;
 import io.headgate.fleet.config.RevisionDrains;
 import io.headgate.fleet.leader.SiteEvidence;
 import io.headgate.fleet.leader.SiteFailoverController;
@@ -27,6 +30,7 @@ import io.headgate.simulation.Environment;
 import io.headgate.store.AbortedException;
 import io.headgate.store.RefusedException;
 import io.headgate.store.Unavailable;
+import io.headgate.telemetry.EventLog;
 import io.headgate.writer.KnownWriters;
 import io.headgate.writer.WriterGossip;
 import io.headgate.writer.WriterRecord;
@@ -34,9 +38,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -50,6 +56,9 @@ import org.jspecify.annotations.Nullable;
 final class FailoverNode {
     private static final Duration PERIOD = Duration.ofSeconds(2);
     private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    /** Short enough for a renewal in a long run, and longer than twice any outage of the store. */
+    private static final Duration CERTIFICATE_LIFETIME = Duration.ofMinutes(30);
 
     /** A gossip datagram, without its encoding and encryption. */
     sealed interface Datagram {
@@ -93,11 +102,15 @@ final class FailoverNode {
     private final SitePresence presence;
     private final FailoverDataPlane dataPlane;
     private final ConfigReloader reloader;
+    private final FleetClock clock;
+    private final PolledCertificates certificates;
     private ServingGossip serving;
     private ServingState state = ServingState.STARTING;
     private @Nullable LocalConfigCopy newest;
     private NodeReport report;
     private boolean isNameTaken;
+    private boolean isListed;
+    private boolean hasHadWrongClock;
 
     FailoverNode(
             Environment<ClusterMessage> environment,
@@ -116,6 +129,9 @@ final class FailoverNode {
         presence = new SitePresence(name, site, disk.nodes);
         dataPlane = new FailoverDataPlane(environment, site);
         report = NodeReport.starting(name, site, name, name + ":7946");
+        InstantSource system = () -> Instant.ofEpochMilli(environment.wallMillis());
+        clock = new FleetClock(name, site, new EventLog(system), system, environment::nanoTime);
+        certificates = new PolledCertificates(world.openCertificates(name), clock, CERTIFICATE_LIFETIME);
         var activation = new Activation();
         reloader = new ConfigReloader(activation, site, PersistenceSecretSource.lasting(new byte[32]), activation);
     }
@@ -130,6 +146,20 @@ final class FailoverNode {
 
     boolean isServing() {
         return dataPlane.isServing();
+    }
+
+    Optional<IssuedCertificate> certificate() {
+        return certificates.served();
+    }
+
+    boolean isOutvoted() {
+        return clock.reading().problem() != null;
+    }
+
+    /** Returns whether the machine's clock has been right since the node started. */
+    boolean hasHadOnlyTheRightTime() {
+        hasHadWrongClock |= !world.clockError(environment.self()).isZero();
+        return !hasHadWrongClock;
     }
 
     FailoverDataPlane dataPlane() {
@@ -168,7 +198,7 @@ final class FailoverNode {
     }
 
     private Instant now() {
-        return Instant.ofEpochMilli(environment.wallMillis());
+        return clock.instant();
     }
 
     private void follow(Strand strand) {
@@ -188,6 +218,7 @@ final class FailoverNode {
                 }
             } catch (Unavailable | AbortedException | RefusedException failed) {
                 environment.log(failed.toString());
+                isListed = false;
                 presence.storeLost();
                 dataPlane.followNodes(presence.availability());
             }
@@ -200,12 +231,23 @@ final class FailoverNode {
         SortedMap<String, WriterRecord> records = sync.writers();
         learn(records, disk.writers.fromStore(records));
         load(found);
-        isNameTaken = !sync.report(report.withTraffic(new NodeTraffic(
-                state, List.of(), List.of(), dataPlane.deadPools(), drains().revision(), disk.writers.records())));
+        if (!(sync.isLeaseHeld() && isListed)) {
+            clock.connect(NodeReport.clocks(sync.nodes()));
+        }
+        isListed = sync.report(report.withClock(clock.reading())
+                .withTraffic(new NodeTraffic(
+                        state,
+                        List.of(),
+                        List.of(),
+                        dataPlane.deadPools(),
+                        drains().revision(),
+                        disk.writers.records())));
+        isNameTaken = !isListed;
         List<NodeReport> reports = sync.nodes();
         presence.reported(reports, environment.nanoTime());
         updatePeers();
-        if (found != null) {
+        boolean _ = clock.poll(NodeReport.clocks(reports), () -> world.memberClocks(environment.self()));
+        if (found != null && clock.isSettled()) {
             sync.runControllers(found, reports, environment.nanoTime(), now());
         }
     }
@@ -299,6 +341,7 @@ final class FailoverNode {
 
     private void maintain() {
         dataPlane.checkHealth(this::checkEndpoint);
+        certificates.poll(isListed, clock.isSettled());
         disk.nodes = presence.remembered();
         var _ = environment.after(PERIOD.toNanos(), "maintain", this::maintain);
     }

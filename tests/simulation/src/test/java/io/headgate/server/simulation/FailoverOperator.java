@@ -76,7 +76,7 @@ final class FailoverOperator {
     }
 
     private Instant now() {
-        return Instant.ofEpochMilli(environment.wallMillis());
+        return Instant.ofEpochMilli(environment.wallMillis()).plus(world.clockError(FailoverWorld.MEMBERS.getLast()));
     }
 
     /** Repeats its commands until the store has what the current events call for. */

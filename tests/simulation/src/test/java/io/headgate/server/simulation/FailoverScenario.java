@@ -126,7 +126,8 @@ public class FailoverScenario implements Scenario<ClusterMessage, List<SiteEvent
     }
 
     @Override
-    public Node<ClusterMessage> node(NodeEnvironment<ClusterMessage> environment) {
+    public Node<ClusterMessage> node(NodeEnvironment<ClusterMessage> real) {
+        var environment = new WrongClockEnvironment<>(real, world);
         boolean isMember = FailoverWorld.MEMBERS.contains(environment.self());
         return new FailoverMachine(
                 environment,
@@ -158,6 +159,7 @@ public class FailoverScenario implements Scenario<ClusterMessage, List<SiteEvent
                 FrontWorld.LOST,
                 FrontWorld.BACK,
                 FailoverInvariants.REJECTED,
+                FailoverInvariants.OUTVOTED,
                 CachingShopper.STALE_ANSWER,
                 FailoverOperator.ROLLED_BACK,
                 FailoverOperator.completed(RunKind.FAILOVER),

@@ -10,6 +10,8 @@ import io.headgate.simulation.Simulation;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Simulates drains, writer records, fencing agents, automatic failover and drills together. */
 @Tag("exhaustive")
@@ -56,6 +58,25 @@ final class FailoverSimulationTest {
                 new SiteEvent(1_000, Kind.DISASTER_RUN, "east", 0),
                 new SiteEvent(60_000, Kind.CUT_STORE, "east", 40_000),
                 new SiteEvent(1_000, Kind.OLD_SNAPSHOT, "east", 1_000));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CLOCK_AHEAD", "CLOCK_BEHIND"})
+    void aWrongClockAtEachSiteInTurnHarmsNoOtherNode(Kind error) {
+        play(
+                new SiteEvent(1_000, error, "east", 60_000),
+                new SiteEvent(70_000, error, "west", 60_000),
+                new SiteEvent(70_000, error, FailoverWorld.WITNESS, 60_000),
+                new SiteEvent(5_000, Kind.SET_WRITER, "east", 0),
+                new SiteEvent(65_000, Kind.PLANNED_RUN, "east", 0));
+    }
+
+    @Test
+    void aSiteThatStartsAloneWithAWrongClockDoesNotMisleadTheOther() {
+        play(
+                new SiteEvent(1_000, Kind.POWER_OFF, "west", 90_000),
+                new SiteEvent(1_000, Kind.POWER_OFF, "east", 10_000),
+                new SiteEvent(1_000, Kind.CLOCK_AHEAD, "east", 200_000));
     }
 
     private static void play(SiteEvent... script) {

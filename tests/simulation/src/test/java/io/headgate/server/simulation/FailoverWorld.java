@@ -1,5 +1,6 @@
 package io.headgate.server.simulation;
 
+import io.headgate.certificates.order.MemoryStorage;
 import io.headgate.failover.ReplicationStatus;
 import io.headgate.replica.ClusterMessage;
 import io.headgate.server.simulation.SiteEvent.Kind;
@@ -22,6 +23,9 @@ final class FailoverWorld {
     /** The first machines are the store members of east, west and the witness. */
     static final List<Integer> MEMBERS = List.of(0, 1, 2);
 
+    /** Much more than the lifetime of a certificate. */
+    private static final Duration CLOCK_ERROR = Duration.ofDays(40);
+
     enum Channel {
         STORE,
         GOSSIP,
@@ -31,6 +35,8 @@ final class FailoverWorld {
     final boolean isGuarded;
     final ModelStoreClient.Selection selection;
     final List<SiteEvent> faults = new ArrayList<>();
+    private final MemoryStorage certificates = new MemoryStorage();
+    private final Map<String, MemoryStorage> certificateViews = new HashMap<>();
 
     private final List<ModelDatabase> databases = List.of(
             new ModelDatabase(ReplicationStatus.Role.PRIMARY), new ModelDatabase(ReplicationStatus.Role.STANDBY));
@@ -96,6 +102,44 @@ final class FailoverWorld {
             }
         }
         return false;
+    }
+
+    /** Returns the time by which a machine's wall clock is ahead. */
+    Duration clockError(int machine) {
+        for (SiteEvent fault : faults) {
+            if (fault.kind() == Kind.CLOCK_AHEAD || fault.kind() == Kind.CLOCK_BEHIND) {
+                return MEMBERS.contains(machine) && site(machine).equals(fault.site())
+                        ? CLOCK_ERROR.multipliedBy(fault.kind() == Kind.CLOCK_AHEAD ? 1 : -1)
+                        : Duration.ZERO;
+            }
+        }
+        return Duration.ZERO;
+    }
+
+    /** Returns the offsets from a machine's clock of the members that it reaches. */
+    List<Duration> memberClocks(int from) {
+        return MEMBERS.stream()
+                .filter(member -> machine(member) != null && connects(Channel.STORE, site(from), site(member)))
+                .map(member -> clockError(member).minus(clockError(from)))
+                .toList();
+    }
+
+    /** Returns a starting node's view of the stored certificates, and closes that of its previous process. */
+    MemoryStorage openCertificates(String node) {
+        MemoryStorage view = certificateViews.compute(
+                node, (_, previous) -> previous == null ? certificates.join(node) : previous.restart());
+        view.setReachable(false);
+        return view;
+    }
+
+    /** Takes the right to write certificates from the nodes that are down, as the expiry of their leases does. */
+    void expireCertificateLeases() {
+        List<String> running = nodes().stream().map(FailoverNode::name).toList();
+        certificateViews.forEach((node, view) -> {
+            if (!running.contains(node)) {
+                view.close();
+            }
+        });
     }
 
     boolean cannotListen(int machine) {

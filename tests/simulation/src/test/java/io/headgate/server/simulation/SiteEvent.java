@@ -30,6 +30,9 @@ record SiteEvent(int afterMillis, Kind kind, String site, int forMillis) {
         CLONE,
         /** The site's nodes restart with their data directories from before the first event. Members keep theirs. */
         OLD_SNAPSHOT,
+        /** The wall clock of the site's first machine is ahead; at the witness, also the operator's. One at a time. */
+        CLOCK_AHEAD,
+        CLOCK_BEHIND,
         OPERATOR_DRAIN,
         /** A failover or failback away from the writer's site, whichever that is. */
         PLANNED_RUN,
