@@ -1,5 +1,8 @@
 package io.headgate.server.store;
 
+import io.headgate.testkit.FreePorts;
+import java.util.HashMap;
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.server.testing.NodeProcess;
@@ -22,15 +25,20 @@ import org.junit.jupiter.api.io.TempDir;
 final class CommandClockTest {
     private static final Pattern TIME = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z");
 
-    @Test
-    void aDrainAndItsRevisionGetTheStoresTime(@TempDir Path directory) throws Exception {
+    private final Map<String, String> ahead;
+
+    CommandClockTest() throws IOException {
         Counterparts.require("faketime");
         Process query = new ProcessBuilder("faketime", "-m", "now", "printenv", "LD_PRELOAD").start();
-        Map<String, String> ahead = Map.of(
+        ahead = Map.of(
                 "LD_PRELOAD", new String(query.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip(),
                 "FAKETIME", "+10d",
                 "FAKETIME_DONT_FAKE_MONOTONIC", "1",
                 "FAKETIME_FORCE_MONOTONIC_FIX", "0");
+    }
+
+    @Test
+    void aDrainAndItsRevisionGetTheStoresTime(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(directory.resolve("shop.yaml"), """
             sites: { east: {}, west: {} }
             listeners: { web: { bind: "127.0.0.1:1" } }
@@ -55,6 +63,28 @@ final class CommandClockTest {
                     .as(stored)
                     .hasSize(3)
                     .allMatch(tomorrow::isAfter);
+        }
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void anOperatorWhoseCertificateIsFromTheFutureLearnsHowToRejoin(@TempDir Path directory) throws Exception {
+        Map<String, String> right = Map.of("HEADGATE_CONTEXTS", directory.resolve("contexts.yaml").toString());
+        Map<String, String> wrong = new HashMap<>(ahead);
+        wrong.putAll(right);
+        String file = directory.resolve("node.yaml").toString();
+        String data = "--data=" + directory.resolve("data");
+        String ports = "--ports=" + FreePorts.next() + "," + FreePorts.next() + "," + FreePorts.next();
+        try (var init = new NodeProcess(directory, wrong, List.of("cluster", "init", "--address=127.0.0.1", "--name=a", "--file", file, data, ports))) {
+            assertThat(init.awaitExit()).as(init.said()).isZero();
+        }
+
+        try (var member = new NodeProcess(directory, right, List.of("run", file, data, "--workers=1"))) {
+            member.await("is reachable");
+            try (var list = new NodeProcess(Files.createDirectory(directory.resolve("list")), right, List.of("cluster", "list"))) {
+                assertThat(list.awaitExit()).isOne();
+                assertThat(list.said()).contains("because a clock was ahead", "To rejoin");
+            }
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.headgate.member.enrolment;
 
+import java.util.Optional;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.headgate.base.AddressText;
@@ -127,8 +128,11 @@ public final class EnrolmentClient {
                 }
             }
         }
-        if (own != null && !refusing.isEmpty() && hasOtherCa(refusing.getFirst(), own)) {
-            throw mustRejoin(refusing.getFirst() + CA_NOT_TRUSTED, own);
+        if (own != null && !refusing.isEmpty()) {
+            Optional<String> reason = lockOutReason(refusing.getFirst(), own);
+            if (reason.isPresent()) {
+                throw mustRejoin(reason.get(), own);
+            }
         }
         throw new IOException(String.join("; ", failures));
     }
@@ -138,21 +142,28 @@ public final class EnrolmentClient {
         try {
             X509Certificate own = credentials.leaf();
             return members.stream()
-                    .filter(member -> hasOtherCa(member, own))
+                    .flatMap(member -> lockOutReason(member, own).stream())
                     .findFirst()
-                    .map(member -> mustRejoin(member + CA_NOT_TRUSTED, own).getMessage())
+                    .map(reason -> mustRejoin(reason, own).getMessage())
                     .orElse(null);
         } catch (IOException _) {
             return null;
         }
     }
 
-    /** Returns whether a rotation has left a certificate behind. The response is not verified, and only explains. */
-    private static boolean hasOtherCa(String endpoint, X509Certificate own) {
+    /** Returns why a member rejects a certificate for good. Its response is not verified, and only explains. */
+    private static Optional<String> lockOutReason(String endpoint, X509Certificate own) {
         try {
-            return greetUnverified(endpoint).authorities().stream().noneMatch(pem -> ClusterCa.hasSigned(pem, own));
+            Greeting greeting = greetUnverified(endpoint);
+            if (greeting.authorities().stream().noneMatch(pem -> ClusterCa.hasSigned(pem, own))) {
+                return Optional.of(endpoint + CA_NOT_TRUSTED);
+            }
+            Instant from = own.getNotBefore().toInstant();
+            return from.isAfter(Instant.now()) && from.toEpochMilli() > greeting.timeMillis()
+                    ? Optional.of("this machine's certificate is not valid until " + from + ", because a clock was ahead when it was issued")
+                    : Optional.empty();
         } catch (IOException | IllegalArgumentException _) {
-            return false;
+            return Optional.empty();
         }
     }
 
