@@ -1,18 +1,18 @@
 package io.headgate.server.store;
 
-import io.headgate.testkit.FreePorts;
-import java.util.HashMap;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.server.testing.NodeProcess;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.testkit.Counterparts;
+import io.headgate.testkit.FreePorts;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -69,19 +69,24 @@ final class CommandClockTest {
     @Test
     @Tag("exhaustive")
     void anOperatorWhoseCertificateIsFromTheFutureLearnsHowToRejoin(@TempDir Path directory) throws Exception {
-        Map<String, String> right = Map.of("HEADGATE_CONTEXTS", directory.resolve("contexts.yaml").toString());
+        Map<String, String> right =
+                Map.of("HEADGATE_CONTEXTS", directory.resolve("contexts.yaml").toString());
         Map<String, String> wrong = new HashMap<>(ahead);
         wrong.putAll(right);
         String file = directory.resolve("node.yaml").toString();
         String data = "--data=" + directory.resolve("data");
         String ports = "--ports=" + FreePorts.next() + "," + FreePorts.next() + "," + FreePorts.next();
-        try (var init = new NodeProcess(directory, wrong, List.of("cluster", "init", "--address=127.0.0.1", "--name=a", "--file", file, data, ports))) {
+        try (var init = new NodeProcess(
+                directory,
+                wrong,
+                List.of("cluster", "init", "--address=127.0.0.1", "--name=a", "--file", file, data, ports))) {
             assertThat(init.awaitExit()).as(init.said()).isZero();
         }
 
         try (var member = new NodeProcess(directory, right, List.of("run", file, data, "--workers=1"))) {
             member.await("is reachable");
-            try (var list = new NodeProcess(Files.createDirectory(directory.resolve("list")), right, List.of("cluster", "list"))) {
+            try (var list = new NodeProcess(
+                    Files.createDirectory(directory.resolve("list")), right, List.of("cluster", "list"))) {
                 assertThat(list.awaitExit()).isOne();
                 assertThat(list.said()).contains("because a clock was ahead", "To rejoin");
             }

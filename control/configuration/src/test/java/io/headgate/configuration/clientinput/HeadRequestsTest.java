@@ -46,8 +46,10 @@ final class HeadRequestsTest {
 
     @Test
     void checkNotesOnlyTheRoutesWithARestrictionOfTheirOwn() {
-        assertThat(CheckNotes.of("", """
-                        access: { allow: [10.0.0.0/8] }, routes: [{ match: { path: /a, method: [GET] }, pool: app }, \
-                        { match: { path: /b, method: [GET] }, respond: { status: 403 } }, { pool: app }]""")).singleElement().asString().contains("routes[1]", "matches HEAD too");
+        String host = """
+            access: { allow: [10.0.0.0/8] }, routes: [{ match: { path: /a, method: [GET] }, pool: app }, \
+            { match: { path: /b, method: [GET] }, respond: { status: 403 } }, { pool: app }]""";
+
+        assertThat(CheckNotes.of("", host)).singleElement().asString().contains("routes[1]", "matches HEAD too");
     }
 }

@@ -1,6 +1,5 @@
 package io.headgate.member.enrolment;
 
-import java.util.Optional;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.headgate.base.AddressText;
@@ -28,6 +27,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -160,7 +160,8 @@ public final class EnrolmentClient {
             }
             Instant from = own.getNotBefore().toInstant();
             return from.isAfter(Instant.now()) && from.toEpochMilli() > greeting.timeMillis()
-                    ? Optional.of("this machine's certificate is not valid until " + from + ", because a clock was ahead when it was issued")
+                    ? Optional.of("this machine's certificate is not valid until " + from
+                            + ", because a clock was ahead at its issue")
                     : Optional.empty();
         } catch (IOException | IllegalArgumentException _) {
             return Optional.empty();

@@ -80,7 +80,8 @@ public final class MachineRenewal implements SupervisedTask.Step {
             Instant last = Files.getLastModifiedTime(credentials.membersFile()).toInstant();
             Duration age = Duration.between(last, Instant.now()).abs();
             X509Certificate own = credentials.read().leaf();
-            if (age.compareTo(interval(own)) > 0 || own.getNotBefore().toInstant().isAfter(Instant.now())) {
+            if (age.compareTo(interval(own)) > 0
+                    || own.getNotBefore().toInstant().isAfter(Instant.now())) {
                 renewNow(credentials);
             }
         } catch (IOException e) {
