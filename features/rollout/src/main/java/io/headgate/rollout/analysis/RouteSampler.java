@@ -102,6 +102,12 @@ final class RouteSampler {
                     outcomes.add(reading);
                 }
             });
+            // The clients of an endpoint that hangs give up before the response timeout produces a 5xx response.
+            long abandoned = interval.of(RouteStats::cancelledByClient);
+            var waits = new FailureTally(interval.of(RouteStats::responses) + abandoned, abandoned);
+            if (isConcerned && waits.total() > 0) {
+                outcomes.add(new SignalReading(series, hostSeries, subject, RolloutSignal.LATENCY, waits));
+            }
         }
         tallies(hostSeries, host, whole, isCandidate)
                 .forEach((signal, counts) -> into.add(SignalReading.of(hostSeries, signal, counts)));

@@ -84,8 +84,9 @@ final class StageFailures {
 
     private static boolean counts(SignalAnomaly failure, boolean hasSuccesses) {
         boolean isUsual = failure.past().rate() >= USUAL_RATE;
-        if (SignalModel.of(failure.signal()).cause() == SignalModel.Cause.CLIENT) {
-            // Clients can cause 4xx responses at will.
+        if (SignalModel.of(failure.signal()).cause() == SignalModel.Cause.CLIENT
+                || failure.signal() == RolloutSignal.LATENCY) {
+            // Clients can cause 4xx responses, and abandon requests, at will.
             return !hasSuccesses && !isUsual;
         }
         // A busy subject whose outage precedes the change is left to the sequential test.

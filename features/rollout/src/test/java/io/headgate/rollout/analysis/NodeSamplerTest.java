@@ -96,6 +96,19 @@ class NodeSamplerTest {
         assertThat(failures(sampler)).isEmpty();
     }
 
+    @Test
+    void anAbandonedRequestIsAnOutcomeEvenWithoutAKnownLatency() throws IOException {
+        var sampler = new NodeSampler(
+                AnalysisScope.general(List.of(), List.of()), configuration(8080, TWO_ROUTES), counters());
+        events.add(stats -> stats.route("shop", "shop[0]").cancelled());
+
+        assertThat(sampler.next(counters()).outcomes())
+                .filteredOn(reading -> reading.counts().failed() > 0)
+                .singleElement()
+                .returns(RolloutSignal.LATENCY, SignalReading::signal)
+                .returns(FailureTally.FAILING, SignalReading::counts);
+    }
+
     private void serveFromCache(int requests, CacheOutcome outcome, int status) {
         respond(0, requests, status, FAST_NANOS);
         events.add(stats -> IntStream.range(0, requests)
