@@ -10,8 +10,10 @@ import io.headgate.configuration.model.RouteConfig;
 import io.headgate.rollout.analysis.BoundAddress;
 import io.headgate.rollout.impact.Removal.Measure;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -209,6 +211,7 @@ final class HostComparison {
                 }
             }
         }
+        noteTakeovers(host, added);
         for (int index = 0; index < host.routes().size(); index++) {
             RouteConfig route = host.routes().get(index);
             Set<String> pools = new LinkedHashSet<>();
@@ -236,6 +239,31 @@ final class HostComparison {
                         List.of(label, host.id() + "/" + index, host.id()),
                         Measure.REQUESTS,
                         List.of(RecentTraffic.routeKey(host.id(), route))));
+            }
+        }
+    }
+
+    /** Notes the new routes that take a part of an earlier route's requests to another pool. */
+    private void noteTakeovers(HostConfig host, List<Branch> added) {
+        if (added.isEmpty()) {
+            return;
+        }
+        List<Branch> earlier = host.routes().stream()
+                .flatMap(route -> branches(host, route, stablePorts).stream())
+                .toList();
+        Set<RouteConfig> noted = Collections.newSetFromMap(new IdentityHashMap<>());
+        for (Branch branch : added) {
+            List<String> from = earlier.stream()
+                    .filter(each -> each.covers(branch))
+                    .findFirst()
+                    .map(each -> each.route.reachablePools())
+                    .orElse(List.of());
+            if (!from.isEmpty() && noted.add(branch.route)) {
+                noteMoves(
+                        "the requests of the new route of " + host.id() + " (" + MatchSummary.of(branch.route.match())
+                                + ")",
+                        from,
+                        branch.route.reachablePools());
             }
         }
     }

@@ -221,6 +221,17 @@ final class ChangeImpactTest {
     }
 
     @Test
+    void aNewRouteMustNotTakeWorkingRequestsToAnUnreachablePool() {
+        String pools = "pools: { a: { endpoints: ['a.test:1'] }, b: { endpoints: ['b.test:1'] } }";
+        ChangeImpact impact = between(
+                routes("{ pool: a }") + pools, routes("{ match: { path: /api }, pool: b }, { pool: a }") + pools);
+        var probes = Map.of("a.test:1", Reachability.REACHABLE, "b.test:1", Reachability.TIMED_OUT);
+
+        assertThatThrownBy(new ImpactReport(impact, List.of(probed("east", probes)), List.of())::checkWorkingPools)
+                .hasMessageContaining("new route of shop.test (prefix /api) would move to pool b");
+    }
+
+    @Test
     void drainsAndPoolsThatAreScaledOrUdpAreNotProbed() {
         String stable = pool("['e.test:1', 'e.test:2']");
         assertThat(between(stable, pool("['e.test:1', { address: 'e.test:2', drain: true }]"))
