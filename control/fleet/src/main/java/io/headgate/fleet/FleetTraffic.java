@@ -46,6 +46,9 @@ public final class FleetTraffic implements AutoCloseable {
     /** Long enough for the store's first response, and for peers to push their writer records several times. */
     private static final Duration FIRST_READ_TIMEOUT = Duration.ofSeconds(3);
 
+    /** The further wait for a first attempt that is still running, as on a machine that is busy with its boot. */
+    private static final Duration FIRST_ATTEMPT_TIMEOUT = Duration.ofSeconds(7);
+
     private final NodeIdentity node;
     private final Supplier<? extends NodeOverrides> overrides;
     private final EventLog events;
@@ -54,6 +57,7 @@ public final class FleetTraffic implements AutoCloseable {
     private final WriterFollower writers;
     private final FleetClock clock;
     private final CountDownLatch firstRead = new CountDownLatch(1);
+    private final CountDownLatch firstAttempt = new CountDownLatch(1);
 
     private volatile @Nullable HealthGossipNode gossip;
     private volatile Supplier<Set<String>> failingSites = Set::of;
@@ -133,6 +137,7 @@ public final class FleetTraffic implements AutoCloseable {
     /** Records that the store's newest revision and writer records have been passed to the node. */
     void storeRead() {
         firstRead.countDown();
+        firstAttempt.countDown();
     }
 
     /** Takes the reports that the store has now. */
@@ -152,6 +157,7 @@ public final class FleetTraffic implements AutoCloseable {
     }
 
     void storeLost() {
+        firstAttempt.countDown();
         presence.update(SitePresence::storeLost);
     }
 
@@ -173,6 +179,7 @@ public final class FleetTraffic implements AutoCloseable {
         if (awaitsFirstRead && !hasServed) {
             awaitsFirstRead = false;
             boolean _ = firstRead.await(FIRST_READ_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+            boolean _ = firstAttempt.await(FIRST_ATTEMPT_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
         }
     }
 
