@@ -252,6 +252,17 @@ public final class EndpointSelection {
         return false;
     }
 
+    /** Returns whether an endpoint that takes new work has not had its first health check yet. */
+    public boolean hasUnchecked() {
+        for (int index : scope.members()) {
+            EndpointState state = balancer.endpoint(index);
+            if (state.spec().takesNewWork() && state.health() == EndpointHealth.PENDING) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns whether an endpoint belongs to this selection, usable or not. */
     public boolean contains(int index) {
         return scope.contains(index);

@@ -2,6 +2,7 @@ package io.headgate.proxy.l4;
 
 import io.headgate.balance.BalancingPolicy;
 import io.headgate.balance.EndpointOutcome;
+import io.headgate.balance.EndpointSelection;
 import io.headgate.balance.TriedEndpoints;
 import io.headgate.base.ErrorText;
 import io.headgate.preamble.ProxyProtocolHeader;
@@ -70,6 +71,9 @@ public final class TcpRelay extends TimerWheel.Timer
     /** The delay before the first poll for that acknowledgement. Later polls back off exponentially. */
     private static final long FIRST_CHECK_NANOS = 20_000_000L;
 
+    /** The interval at which a client looks for an endpoint while the pool's first health checks run. */
+    private static final long UNCHECKED_POLL_NANOS = 20_000_000L;
+
     private enum State {
         GREETING,
         CONNECTING,
@@ -114,6 +118,7 @@ public final class TcpRelay extends TimerWheel.Timer
     /** Null while the relay has no endpoint. */
     private @Nullable RelayPermit permit;
 
+    /** The start of the current attempt or, before the first, of the wait for the first health checks. */
     private long connectStartNanos;
 
     // PASSING.
@@ -206,7 +211,11 @@ public final class TcpRelay extends TimerWheel.Timer
         switch (state) {
             case GREETING -> preambleTimedOut();
             case CONNECTING -> {
-                if (endpoint != null && endpoint.tls() != null) {
+                if (attempts == 0) {
+                    pool = Objects.requireNonNullElse(
+                            worker.findPool(requirePool().pool().name()), requirePool());
+                    connectOnceChecked(requirePool(), nowNanos);
+                } else if (endpoint != null && endpoint.tls() != null) {
                     endpointHandshakeFailed("the handshake timed out");
                 } else {
                     addressFailed(ConnectErrors.TIMED_OUT, nowNanos);
@@ -298,7 +307,21 @@ public final class TcpRelay extends TimerWheel.Timer
                         source.getAddress().getAddress(), found.pool().sourceKey())
                 : 0;
         found.retryBudget().requestStarted(nowNanos);
-        connect(found, nowNanos);
+        connectStartNanos = nowNanos;
+        connectOnceChecked(found, nowNanos);
+    }
+
+    /** Waits for up to the connect timeout while a pool has no usable endpoint only because none has been checked. */
+    private void connectOnceChecked(WorkerPool to, long nowNanos) {
+        EndpointSelection endpoints = to.selection(/* ofRoute= */ null);
+        if (endpoints.isEmpty()
+                && endpoints.hasUnchecked()
+                && nowNanos - connectStartNanos < to.pool().timeouts().connect().toNanos()) {
+            state = State.CONNECTING;
+            worker.wheel().arm(this, nowNanos + UNCHECKED_POLL_NANOS);
+        } else {
+            connect(to, nowNanos);
+        }
     }
 
     /** Tries the next endpoint. */

@@ -36,6 +36,7 @@ public final class Layer4Snapshot {
     private BalancingPolicy policy = new BalancingPolicy.RoundRobin();
     private @Nullable EjectionPolicy ejection;
     private EndpointLimits endpointLimits = EndpointLimits.UNLIMITED;
+    private AllDownPolicy whenAllDown = AllDownPolicy.USE_ALL;
     private ProxyProtocolHeader.@Nullable Version proxyHeader;
     private Pool.Timeouts poolTimeouts = Pool.Timeouts.DEFAULT;
 
@@ -78,6 +79,11 @@ public final class Layer4Snapshot {
 
     public Layer4Snapshot policy(BalancingPolicy changed) {
         policy = changed;
+        return this;
+    }
+
+    public Layer4Snapshot whenAllDown(AllDownPolicy changed) {
+        whenAllDown = changed;
         return this;
     }
 
@@ -194,7 +200,7 @@ public final class Layer4Snapshot {
                 policy,
                 /* ownSite= */ "",
                 /* panicPercent= */ 50,
-                AllDownPolicy.USE_ALL,
+                whenAllDown,
                 ejection,
                 Duration.ZERO,
                 endpointLimits,

@@ -2,9 +2,12 @@ package io.headgate.proxy.upstream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.balance.AllDownPolicy;
 import io.headgate.balance.EndpointLimits;
+import io.headgate.balance.HealthPolicy;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.l4.UdpSessionHandover;
+import io.headgate.proxy.script.RedisScript;
 import io.headgate.proxy.testing.Layer4Snapshot;
 import io.headgate.proxy.testing.RawHttp1Connection;
 import io.headgate.proxy.testing.RunningProxy;
@@ -16,6 +19,9 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -152,6 +158,31 @@ class RelayLimitsTest {
             }
             RunningProxy.await("the evictions", () -> proxy.listenerStats().open() == 3);
             assertThat(proxy.listenerStats().drops()).isEmpty();
+        }
+    }
+
+    @Test
+    void aClientWaitsForTheFirstCheckOfAPoolThatFailsClosed() throws Exception {
+        try (var endpoint = new TcpEndpoint()) {
+            var policy = new HealthPolicy(Duration.ofMinutes(1), Duration.ofMinutes(1), 1, 1, 0);
+            var check = new Pool.HealthCheck(policy, new Pool.HealthCheck.Probe.Script(new RedisScript()), null, null);
+            proxy.proxy()
+                    .swap(Layer4Snapshot.to(endpoint.address())
+                            .whenAllDown(AllDownPolicy.REFUSE)
+                            .health(check)
+                            .tcp());
+            try (Socket probe = endpoint.take();
+                    RawHttp1Connection _ = proxy.connect().send("x")) {
+                RunningProxy.await(
+                        "the waiting client", () -> proxy.listenerStats().open() == 1);
+                assertThat(endpoint.waiting()).isZero();
+
+                probe.getOutputStream().write("+PONG\r\n".getBytes(StandardCharsets.US_ASCII));
+
+                try (Socket relayed = endpoint.take()) {
+                    assertThat(relayed.getInputStream().read()).isEqualTo('x');
+                }
+            }
         }
     }
 }
