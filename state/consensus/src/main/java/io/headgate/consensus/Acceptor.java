@@ -22,7 +22,9 @@ final class Acceptor {
 
     private final PaxosSettings.Limits limits;
     private final Outbox outbox;
-    private final boolean hasAmnesia;
+
+    /** See {@link HardState#hasAmnesia}. Never becomes false again. */
+    private boolean hasAmnesia;
 
     final VoteLog log;
     final MembershipHistory memberships;
@@ -90,6 +92,12 @@ final class Acceptor {
 
     boolean hasAmnesia() {
         return hasAmnesia;
+    }
+
+    /** Records that promises and votes are missing. Those that remain are genuine, but no longer count. */
+    void recordAmnesia() {
+        hasAmnesia = true;
+        outbox.persistHardState();
     }
 
     Ballot promised() {

@@ -245,6 +245,10 @@ public final class Paxos {
                     leadership.stepAside(nowNanos);
                 }
             }
+            case PaxosInput.RolledBack() -> {
+                acceptor.recordAmnesia();
+                becomeLeaderless(nowNanos);
+            }
             case PaxosInput.Persisted(var sequence) -> {
                 outbox.persisted(sequence);
                 acceptor.advanceDurableMatched();

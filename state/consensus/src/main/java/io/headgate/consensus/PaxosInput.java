@@ -67,6 +67,12 @@ public sealed interface PaxosInput {
      */
     record StepAside() implements PaxosInput {}
 
+    /**
+     * Reports that the member has started from an old copy of its disk, which lacks later promises and votes. It
+     * continues {@linkplain RecoveredState#withAmnesia with amnesia}.
+     */
+    record RolledBack() implements PaxosInput {}
+
     /** The result of {@link PaxosEffect.ReadSnapshot}. */
     record SnapshotRead(long to, SnapshotPart part) implements PaxosInput {}
 

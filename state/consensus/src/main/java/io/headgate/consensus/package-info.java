@@ -34,7 +34,7 @@
  *       {@code PaxosInput.Evicted}.
  *   <li>Never restart a member under the same id with less on its disk than it had. A member that has lost its disk
  *       joins under a new id ({@code Membership.nextId}). Until then, one that has lost its promises starts from
- *       {@code RecoveredState.withAmnesia}.
+ *       {@code RecoveredState.withAmnesia}. Report a loss that is detected later with {@code PaxosInput.RolledBack}.
  * </ol>
  *
  * <pre>{@code

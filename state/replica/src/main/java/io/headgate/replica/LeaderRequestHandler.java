@@ -56,7 +56,7 @@ final class LeaderRequestHandler {
     private final RequestTags tags;
     private final Consumer<PaxosInput> consensus;
     private final Consumer<MemberDirectoryEntry> directory;
-    private final LongPredicate isAlive;
+    private final LongPredicate canVote;
     private LeaseClock leases = new LeaseClock();
 
     /** The requests that wait for a quorum to confirm this member's leadership, by tag. */
@@ -119,14 +119,14 @@ final class LeaderRequestHandler {
      *
      * @param consensus receives inputs for Paxos
      * @param directory proposes an entry for the replicated member directory
-     * @param isAlive whether a member has been heard recently
+     * @param canVote whether a member has been heard recently, and has not lost its vote
      */
     LeaderRequestHandler(
             RequestTags tags,
             Consumer<PaxosInput> consensus,
             Consumer<MemberDirectoryEntry> directory,
-            LongPredicate isAlive) {
-        this.isAlive = isAlive;
+            LongPredicate canVote) {
+        this.canVote = canVote;
         this.tags = tags;
         this.consensus = consensus;
         this.directory = directory;
@@ -273,7 +273,7 @@ final class LeaderRequestHandler {
     /** A membership counts as soon as it is proposed, so one without a running quorum could not even be undone. */
     private void remove(AppliedState state, Change change) {
         Membership next = change.next.membership();
-        Set<Long> alive = next.voters().stream().filter(isAlive::test).collect(Collectors.toSet());
+        Set<Long> alive = next.voters().stream().filter(canVote::test).collect(Collectors.toSet());
         if (next.voters().equals(state.membership().voters())
                 || (next.quorums().elects(alive, next.voters())
                         && next.quorums().decides(alive, next.voters()))) {
@@ -286,7 +286,7 @@ final class LeaderRequestHandler {
                 .collect(Collectors.joining(", "));
         change.responder.accept(refused(
                 ChangeRefused.Reason.LAST_VOTER,
-                "the removal would leave no quorum, because there is no response from " + silent
+                "the removal would leave no quorum, because there is no response or no vote from " + silent
                         + ". Start or remove those members first."));
     }
 

@@ -39,6 +39,7 @@ final class MemberStorage {
 
     static final int INCARNATION = 1;
     static final int DISK = 2;
+    static final int GENERATIONS = 3;
 
     /** A larger faulty range is not tracked slot by slot: the member is treated as having lost its durable state. */
     private static final long MAX_FAULTY_SLOTS = 1_000_000;
@@ -53,6 +54,7 @@ final class MemberStorage {
 
     private final long clusterId;
     private final DurableLog log;
+    private final DiskGenerations generations;
     private final LongConsumer persisted;
     private final Deque<PaxosEffect.Persist> unwritten = new ArrayDeque<>();
     private int writtenEntriesOfFirst;
@@ -67,6 +69,9 @@ final class MemberStorage {
 
     private io.headgate.consensus.@Nullable HardState writtenHardState;
 
+    /** Whether the next write advances the disk's generation. */
+    private boolean isGenerationDue = true;
+
     /** The payload size of the largest rejected entry that still does not fit; 0 for none. */
     private int rejectedBytes;
 
@@ -75,9 +80,15 @@ final class MemberStorage {
      *
      * @param persisted receives the highest durable sequence number whenever it advances
      */
-    MemberStorage(long clusterId, DurableLog log, MemberEnvironment environment, LongConsumer persisted) {
+    MemberStorage(
+            long clusterId,
+            DurableLog log,
+            DiskGenerations generations,
+            MemberEnvironment environment,
+            LongConsumer persisted) {
         this.clusterId = clusterId;
         this.log = log;
+        this.generations = generations;
         this.persisted = persisted;
         log.whenDead(environment::fatal);
     }
@@ -108,10 +119,12 @@ final class MemberStorage {
         }
         isUnsynced = false;
         long sequence = writtenSequence;
+        long generation = generations.written();
         log.sync(_ -> {
             if (isDead()) {
                 return;
             }
+            generations.synced(generation);
             if (sequence > persistedSequence) {
                 persistedSequence = sequence;
                 persisted.accept(sequence);
@@ -131,6 +144,18 @@ final class MemberStorage {
             rejectedBytes = hasNoRoomFor(rejectedBytes) ? rejectedBytes : 0;
             maintenances++;
             wakeWaiter();
+        }
+    }
+
+    /** Lets the next write advance the disk's generation. To be called about every second. */
+    void scheduleGeneration() {
+        isGenerationDue = true;
+    }
+
+    /** Stores a later incarnation, which becomes durable with the next write. */
+    void keepIncarnation(long incarnation) {
+        if (!isDead()) {
+            log.keep(INCARNATION, ByteBuffer.allocate(Long.BYTES).putLong(0, incarnation));
         }
     }
 
@@ -184,6 +209,11 @@ final class MemberStorage {
             if (!first.hardState().equals(writtenHardState)) {
                 log.keep(CONSENSUS, VoteCodec.encode(first.hardState()));
                 writtenHardState = first.hardState();
+            }
+            // A member with amnesia keeps its generation, so that it finds the cause again after a restart.
+            if (isGenerationDue && !first.hardState().hasAmnesia()) {
+                isGenerationDue = false;
+                log.keep(GENERATIONS, generations.advance());
             }
             writtenSequence = first.sequence();
             isUnsynced = true;

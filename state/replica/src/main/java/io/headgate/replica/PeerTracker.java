@@ -3,10 +3,12 @@ package io.headgate.replica;
 import io.headgate.consensus.Membership;
 import io.headgate.replica.policy.FullDiskTracker;
 import io.headgate.replica.policy.PeerRoutes;
+import io.headgate.replica.protocol.GenerationReport;
 import io.headgate.replica.protocol.MemberDirectoryEntry;
 import io.headgate.replica.protocol.PeerMessage;
 import io.headgate.store.MemberInfo;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,7 +17,8 @@ import java.util.function.BiConsumer;
 
 /**
  * Tracks the other members and sends messages to them. It knows their addresses, the route to each, and the status that
- * each reports periodically: which members it hears, which format it supports, and whether its disk is full.
+ * each reports periodically: which members it hears, which format it supports, the generation of its disk, and whether
+ * that is full.
  *
  * <p>Confined to the replica's thread.
  */
@@ -27,7 +30,19 @@ final class PeerTracker {
     private final MemberEnvironment environment;
     private final Runnable scheduleStep;
     private final BiConsumer<Long, PeerMessage> handler;
+    private final BiConsumer<Long, GenerationReport> rolledBack;
     private final PeerRoutes routes;
+    private final AppliedState state;
+    private final DiskGenerations generations;
+    private final boolean isRestart;
+
+    /** The peers whose report has arrived since this member started. */
+    private final Set<Long> reporters = new HashSet<>();
+
+    private final Set<Long> withAmnesia = new HashSet<>();
+
+    /** The peers from which this member has requested a report since its last {@link #broadcastStatus}. */
+    private final Set<Long> requested = new HashSet<>();
 
     /** As of the last status report. Written by the replica's thread, and read by any. */
     private volatile List<Long> unreached = List.of();
@@ -49,26 +64,31 @@ final class PeerTracker {
     /**
      * Creates a tracker and connects to the initially configured peers.
      *
-     * @param disk this member's disk id
      * @param scheduleStep schedules a step of the replica, which flushes outgoing messages
      * @param handler receives each message with its sender, except status reports and messages to relay
+     * @param rolledBack receives each report that shows this member's disk to be an old copy, with its sender
      */
     PeerTracker(
             MemberIdentity identity,
             ReplicaSettings settings,
             MemberEnvironment environment,
-            long disk,
+            ReplicaLoader.Opened opened,
             Runnable scheduleStep,
-            BiConsumer<Long, PeerMessage> handler) {
+            BiConsumer<Long, PeerMessage> handler,
+            BiConsumer<Long, GenerationReport> rolledBack) {
         this.identity = identity;
         this.environment = environment;
         this.scheduleStep = scheduleStep;
         this.handler = handler;
+        this.rolledBack = rolledBack;
+        state = opened.state();
+        generations = opened.generations();
+        isRestart = opened.isRestart();
         silenceNanos = MAX_MISSED_REPORTS * settings.repeatAfter().toNanos();
         routes = new PeerRoutes(identity.memberId(), silenceNanos);
         logSpace = new FullDiskTracker(silenceNanos);
         pageSpace = new FullDiskTracker(silenceNanos);
-        environment.setDiskId(disk);
+        environment.setDiskId(opened.disk());
         identity.others().forEach(member -> connectPeer(new MemberDirectoryEntry(member, 0)));
     }
 
@@ -76,7 +96,9 @@ final class PeerTracker {
     void follow(Map<Long, MemberDirectoryEntry> directory) {
         environment.retainPeers(directory.keySet());
         routes.keepOnly(directory.keySet());
+        withAmnesia.retainAll(directory.keySet());
         supportedFormats.keySet().retainAll(directory.keySet());
+        generations.forgetRemoved(directory.keySet(), state.membership().highestId());
         directory.values().forEach(this::connectPeer);
     }
 
@@ -90,10 +112,19 @@ final class PeerTracker {
     void receive(long from, PeerMessage message) {
         long now = environment.nanoTime();
         routes.heard(from, now);
+        if (isRestart && !reporters.contains(from) && isConsensusForThisMember(message)) {
+            // This member may have been restored from a snapshot, and the sender may know it.
+            if (requested.add(from)) {
+                sendReport(from, /* wantsReply= */ true);
+                scheduleStep.run();
+            }
+            return;
+        }
         switch (message) {
-            case PeerMessage.Reachability(var members, var reached, var format) -> {
+            case PeerMessage.Reachability(var members, var reached, var format, var report) -> {
                 routes.recordReport(from, members, reached);
                 supportedFormats.put(from, new ReportedFormat(format, now));
+                receive(from, report);
             }
             case PeerMessage.Full() -> logSpace.recordFull(from, now);
             case PeerMessage.PagesFull() -> pageSpace.recordFull(from, now);
@@ -120,12 +151,48 @@ final class PeerTracker {
         }
     }
 
+    private boolean isConsensusForThisMember(PeerMessage message) {
+        return message instanceof PeerMessage.Consensus
+                || (message instanceof PeerMessage.Relayed(var _, var to, PeerMessage.Consensus _)
+                        && to == identity.memberId());
+    }
+
+    private void receive(long from, GenerationReport report) {
+        reporters.add(from);
+        if (generations.revealsRollback(from, report)) {
+            rolledBack.accept(from, report);
+        }
+        if (report.wantsReply()) {
+            sendReport(from, /* wantsReply= */ false);
+            scheduleStep.run();
+        }
+    }
+
+    private void sendReport(long to, boolean wantsReply) {
+        long now = environment.nanoTime();
+        Membership membership = state.membership();
+        boolean isOneOfTwoVoters = membership.voters().size() == 2 && membership.isVoter(to);
+        environment.send(
+                to,
+                new PeerMessage.Reachability(
+                        routes.heard(now),
+                        routes.reached(now),
+                        environment.newestFormat(),
+                        generations.reportFor(to, isOneOfTwoVoters, wantsReply)));
+    }
+
     List<Long> unreached() {
         return unreached;
     }
 
-    boolean isAlive(long member) {
-        return routes.isAlive(member, environment.nanoTime());
+    /** Records that a member has lost its durable state, and so never votes again. */
+    void recordAmnesia(long member) {
+        withAmnesia.add(member);
+    }
+
+    /** Returns whether a member has been heard recently, and is not known to have lost its vote. */
+    boolean canVote(long member) {
+        return routes.isAlive(member, environment.nanoTime()) && !withAmnesia.contains(member);
     }
 
     /** Sends a message, which may be lost, directly or through a relay. */
@@ -137,7 +204,7 @@ final class PeerTracker {
     }
 
     /** Sends the periodic status reports to all peers, and re-evaluates whether a quorum has disk space. */
-    void broadcastStatus(AppliedState state, boolean isFull, boolean arePagesFull) {
+    void broadcastStatus(boolean isFull, boolean arePagesFull) {
         long now = environment.nanoTime();
         if (isFull) {
             logSpace.recordFull(identity.memberId(), now);
@@ -148,12 +215,11 @@ final class PeerTracker {
         quorumHasLogSpace = logSpace.quorumHasSpace(state.membership(), now);
         canStoreGrow = pageSpace.quorumHasSpace(state.membership(), now);
         Set<Long> reached = routes.reached(now);
-        unreached = others(state).stream()
-                .filter(member -> !reached.contains(member))
-                .toList();
-        PeerMessage reachability = new PeerMessage.Reachability(routes.heard(now), reached, environment.newestFormat());
-        for (long member : others(state)) {
-            environment.send(member, reachability);
+        unreached =
+                others().stream().filter(member -> !reached.contains(member)).toList();
+        requested.clear();
+        for (long member : others()) {
+            sendReport(member, /* wantsReply= */ false);
             if (isFull) {
                 environment.send(member, new PeerMessage.Full());
             }
@@ -167,7 +233,7 @@ final class PeerTracker {
      * Returns the peers' ids. A joining member has no directory yet and uses its configured peers. It must contact them
      * first, because it may have been removed before it received any state.
      */
-    private List<Long> others(AppliedState state) {
+    private List<Long> others() {
         return state.directory().isEmpty()
                 ? identity.others().stream().map(MemberInfo::id).toList()
                 : state.directory().keySet().stream()

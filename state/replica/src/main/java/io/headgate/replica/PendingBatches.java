@@ -33,9 +33,9 @@ final class PendingBatches {
     static final int FULL_CONTENTS = 1_024;
 
     private final long origin;
-    private final long incarnation;
     private final long maxHeapBytes;
     private final Deque<Waiting> waiting = new ArrayDeque<>();
+    private long incarnation;
     private long sequence;
     private long failedCommands;
 
@@ -238,6 +238,16 @@ final class PendingBatches {
         while (!waiting.isEmpty() && !waiting.element().id.isAfter(last)) {
             fail(waiting.remove(), Unavailable.Reason.LEADER_CHANGED, /* definite= */ false, "the outcome is unknown");
         }
+    }
+
+    long incarnation() {
+        return incarnation;
+    }
+
+    /** Continues in a higher incarnation. The closed batches of the previous one fail with an unknown outcome. */
+    void restartAs(long higherIncarnation) {
+        incarnation = higherIncarnation;
+        installed(new BatchId(origin, higherIncarnation, /* sequence= */ 0));
     }
 
     /**

@@ -19,6 +19,7 @@ import io.headgate.replica.protocol.ClusterFormats;
 import io.headgate.replica.protocol.CommandBatch;
 import io.headgate.replica.protocol.CommandBatch.Content;
 import io.headgate.replica.protocol.DirectoryCodec;
+import io.headgate.replica.protocol.GenerationReport;
 import io.headgate.replica.protocol.MemberDirectoryEntry;
 import io.headgate.replica.protocol.PeerMessage;
 import io.headgate.replica.protocol.PeerMessage.RequestBody;
@@ -32,6 +33,7 @@ import io.headgate.store.LockReply;
 import io.headgate.store.LockService;
 import io.headgate.store.LogClock;
 import io.headgate.store.MemberInfo;
+import io.headgate.store.MemberStatus;
 import io.headgate.store.Refusal;
 import io.headgate.store.Reply;
 import io.headgate.store.Response;
@@ -93,6 +95,12 @@ final class Replica {
     static final String BUFFER_FULL = "the write buffer is full and the disk has no room for it, so the member applies"
             + " no more writes or deletes. Free disk space.";
 
+    static final String RESTORED = "the member was restored from an old snapshot. It has forgotten later votes, so it "
+            + MemberStatus.DOES_NOT_VOTE
+            + ". To rejoin, run headgate cluster remove with its name, move its node file and data"
+            + " directory aside, and run headgate cluster join with a new token. In a cluster that was set up by hand,"
+            + " run headgate store member replace. If the other members have no quorum, restore a backup.";
+
     /** The log counts as idle after this time, which exceeds the gap between the puts of a sequential client. */
     private static final long QUIET_NANOS = 20_000_000;
 
@@ -129,6 +137,11 @@ final class Replica {
 
     /** The disk id; see {@link MemberDirectoryEntry}. */
     private final long disk;
+
+    private final DiskGenerations generations;
+
+    /** Whether a peer has shown that this member's disk is an old copy, so that it must not vote. */
+    private boolean isRestored;
 
     private final AppliedState state;
 
@@ -204,13 +217,15 @@ final class Replica {
         state = opened.state();
         keyspace = state.keyspace();
         members = state.members();
-        peers = new PeerTracker(identity, settings, environment, disk, this::scheduleStep, this::handle);
+        generations = opened.generations();
+        peers = new PeerTracker(
+                identity, settings, environment, opened, this::scheduleStep, this::handle, this::rolledBack);
         long heapBytes = environment.heap().maxBytes();
         keyspace.limitWriteBuffer(StoreCapacity.maxBufferBytes(heapBytes, settings.pages()));
         batches =
                 new PendingBatches(identity.memberId(), opened.incarnation(), StoreCapacity.maxRequestBytes(heapBytes));
         pendingRequests = new PendingLeaderRequests(opened.incarnation());
-        storage = new MemberStorage(identity.clusterId(), opened.log(), environment, this::persisted);
+        storage = new MemberStorage(identity.clusterId(), opened.log(), generations, environment, this::persisted);
         paxos = new Paxos(
                 identity.memberId(),
                 settings.consensus(),
@@ -230,7 +245,7 @@ final class Replica {
                 environment,
                 input -> inputs.add(input),
                 peers::send);
-        leaderRequests = new LeaderRequestHandler(tags, this::input, this::announce, peers::isAlive);
+        leaderRequests = new LeaderRequestHandler(tags, this::input, this::announce, peers::canVote);
         applier = new EntryApplier(state, queue, batches, environment, new AppliedEntries());
         var links = new StatePersistence.Links(
                 queue, storage, counters, this::input, this::sendSoon, applier::chosenSlot, this::stateReplaced);
@@ -510,10 +525,11 @@ final class Replica {
             problems.add(REMOVED);
         }
         PaxosStatus consensus = paxos.status();
-        if (consensus.hasAmnesia() && replay.clientRejection().isEmpty()) {
-            problems.add(
-                    "the member has lost its durable state and does not vote. Replace it with headgate store member"
-                            + " replace.");
+        if (isRestored) {
+            problems.add(RESTORED);
+        } else if (consensus.hasAmnesia() && replay.clientRejection().isEmpty()) {
+            problems.add("the member has lost its durable state and " + MemberStatus.DOES_NOT_VOTE
+                    + ". Replace it with headgate store member replace.");
         }
         boolean isDiskFull = isDiskFull();
         if (isDiskFull) {
@@ -645,7 +661,12 @@ final class Replica {
     /** Handles a message addressed to this member, whether direct or relayed. */
     private void handle(long from, PeerMessage message) {
         switch (message) {
-            case PeerMessage.Consensus(var inner) -> input(new PaxosInput.Received(from, inner));
+            case PeerMessage.Consensus(var inner) -> {
+                if (inner instanceof PaxosMessage.Voted voted && !voted.counts()) {
+                    peers.recordAmnesia(from);
+                }
+                input(new PaxosInput.Received(from, inner));
+            }
             case PeerMessage.Forward(var name, var contents) -> proposals.forwarded(from, name, contents);
             case PeerMessage.LeaderRequest(var id, var request) ->
                 handleAsLeader(
@@ -663,6 +684,28 @@ final class Replica {
             case PeerMessage.Reachability _, PeerMessage.Full _, PeerMessage.PagesFull _, PeerMessage.Relayed _ -> {}
         }
         scheduleStep();
+    }
+
+    /** Handles a peer's report of a generation that this member's disk no longer has; see {@link DiskGenerations}. */
+    private void rolledBack(long from, GenerationReport report) {
+        if (report.isOneOfTwoVoters()) {
+            // Every quorum includes the other voter, which has forgotten nothing. Without this one there is no quorum.
+            generations.skipTo(report.ofRecipient());
+            environment.warn("the member was restored from an old snapshot, according to member " + from
+                    + ". It catches up and keeps its vote, because the only other voter has every write.");
+        } else if (!isRestored) {
+            isRestored = true;
+            environment.warn(RESTORED);
+            input(new PaxosInput.RolledBack());
+        }
+    }
+
+    /** Continues above an incarnation that this member's disk has lost, because batches of a lower one are skipped. */
+    private void overtake(BatchId own) {
+        if (own.incarnation() > batches.incarnation()) {
+            batches.restartAs(own.incarnation() + 1 + environment.random().nextLong(ReplicaLoader.INCARNATION_STEP));
+            storage.keepIncarnation(batches.incarnation());
+        }
     }
 
     private void persisted(long sequence) {
@@ -857,6 +900,7 @@ final class Replica {
                     scheduleStep();
                 }
                 batches.applied(batch.name(), replies);
+                overtake(batch.name());
             }
         }
 
@@ -909,6 +953,7 @@ final class Replica {
         BatchId last = state.lastBatches().get(identity.memberId());
         if (last != null) {
             batches.installed(last);
+            overtake(last);
         }
         if (leads()) {
             leaderRequests.restartLeases(LeaseClock.over(keyspace, environment.nanoTime()));
@@ -1009,7 +1054,7 @@ final class Replica {
             pendingRequests.unanswered().forEach(this::put);
         }
         proposals.scheduleResend();
-        peers.broadcastStatus(state, storage.isStuck(), arePagesFull());
+        peers.broadcastStatus(storage.isStuck(), arePagesFull());
         formats.refreshOutdatedMembers(state.membership());
         environment.after(settings.repeatAfter().toNanos(), "repeat", this::retransmit);
         scheduleStep();
@@ -1063,6 +1108,7 @@ final class Replica {
             return;
         }
         storage.maintain();
+        storage.scheduleGeneration();
         if (leads() && storage.isFull()) {
             // Transfer leadership to a voter that has disk space.
             input(new PaxosInput.StepAside());

@@ -61,8 +61,9 @@ import org.jspecify.annotations.Nullable;
  * Deduplication requires a unique {@link BatchId} for each batch. No two runs of a member may therefore share an
  * incarnation, even if the disk loses the last one or returns an earlier one. Each start adds a random increment to the
  * highest incarnation in the log and in the state. If the log has none, the increment is large enough to exceed all
- * earlier ones with high probability. Two such losses without a checkpoint between them can still lower the
- * incarnation. Writes through this member are then skipped, and time out, until its next start.
+ * earlier ones with high probability. Two such losses, or a restore from an old snapshot, can still lower the
+ * incarnation. The member's batches are then skipped, until it applies one of the higher incarnation and continues
+ * above that.
  *
  * <p>Confined to the replica's thread.
  */
@@ -71,7 +72,7 @@ final class ReplicaLoader {
     static final long FOUNDING_SLOT = 1;
 
     /** The largest increment of the incarnation. */
-    private static final long INCARNATION_STEP = 1L << 20;
+    static final long INCARNATION_STEP = 1L << 20;
 
     /** The largest increment if the last incarnation is lost. A random one very likely exceeds a million starts. */
     private static final long INCARNATION_LEAP = 1L << 48;
@@ -338,6 +339,8 @@ final class ReplicaLoader {
             RecoveredState recovered,
             AppliedState state) {
         long incarnation = nextIncarnation(MemberStorage.number(recovery, MemberStorage.INCARNATION), state);
+        boolean isRestart = recovery.hardStates().containsKey(MemberStorage.INCARNATION);
+        var generations = new DiskGenerations(recovery.hardStates().get(MemberStorage.GENERATIONS));
         log.keep(MemberStorage.INCARNATION, ByteBuffer.allocate(Long.BYTES).putLong(0, incarnation));
         List<String> logErrors = new ArrayList<>();
         for (LogProblem finding : recovery.findings()) {
@@ -363,6 +366,8 @@ final class ReplicaLoader {
                                 state,
                                 incarnation,
                                 disk,
+                                generations,
+                                isRestart,
                                 stateErrors,
                                 logErrors))));
     }
@@ -408,6 +413,7 @@ final class ReplicaLoader {
      * @param state the applied state at the checkpoint of {@code recovered}
      * @param incarnation durable, and greater at each start; see {@link ReplicaLoader}
      * @param disk as in {@link MemberDirectoryEntry}; 0 if it cannot be read
+     * @param isRestart whether the member has run on this disk before
      * @param stateErrors the damage in the page file and the checkpoint file
      * @param logErrors the damage in the log
      */
@@ -419,6 +425,8 @@ final class ReplicaLoader {
             AppliedState state,
             long incarnation,
             long disk,
+            DiskGenerations generations,
+            boolean isRestart,
             List<String> stateErrors,
             List<String> logErrors) {}
 }

@@ -42,6 +42,8 @@
  *       removed id replies on the sender's own connection, and the sender stops.
  *   <li><b>Every disk has an id</b>, generated when the disk is empty and announced to all members. A member that
  *       returns with another disk id has lost its promises, and the others ignore it.
+ *   <li><b>Every disk has a generation</b>, which the other members remember ({@code DiskGenerations}). A member that
+ *       returns with an earlier one was restored from a snapshot, and stops voting.
  *   <li><b>Messages are relayed through a third member</b> when the link between two is down ({@code PeerRoutes}). A
  *       leader that reaches a majority stays leader, so a member cut off from it could otherwise neither follow nor be
  *       elected.

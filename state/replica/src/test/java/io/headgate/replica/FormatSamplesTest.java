@@ -11,6 +11,7 @@ import io.headgate.replica.protocol.BatchId;
 import io.headgate.replica.protocol.ClusterFormats;
 import io.headgate.replica.protocol.CommandBatch;
 import io.headgate.replica.protocol.CommandBatch.Content;
+import io.headgate.replica.protocol.GenerationReport;
 import io.headgate.replica.protocol.PeerCodec;
 import io.headgate.replica.protocol.PeerMessage;
 import io.headgate.store.Bytes;
@@ -92,6 +93,21 @@ final class FormatSamplesTest {
         assertThat(HexFormat.of().formatHex(bytes)).isEqualTo(recorded().get("knows-1"));
         frame.skipBytes(Integer.BYTES);
         assertThat(PeerCodec.decode(frame)).isEqualTo(new PeerMessage.Reachability(Set.of(1L, 3L), Set.of(3L), 1));
+    }
+
+    /** Earlier releases decode the same bytes as a report with further members, which they never look up. */
+    @Test
+    void generationsAreEncodedAsMemberIds() {
+        var report = new PeerMessage.Reachability(Set.of(1L), Set.of(), 0, new GenerationReport(5, 6, true, true));
+        Set<Long> ids = Set.of(1L, (1L << 56) + 5, (2L << 56) + 6, (3L << 56) + 1, (4L << 56) + 1);
+        ByteBuf frame = Unpooled.buffer();
+        ByteBuf earlier = Unpooled.buffer();
+
+        PeerCodec.encode(report, frame);
+        PeerCodec.encode(new PeerMessage.Reachability(ids, Set.of()), earlier);
+
+        assertThat(frame).isEqualTo(earlier);
+        assertThat(PeerCodec.decode(frame.skipBytes(Integer.BYTES))).isEqualTo(report);
     }
 
     /** Who adds a kind adds it here, and so sees what {@link ClusterFormats} says of it. */

@@ -157,8 +157,10 @@ final class ManualCluster {
     /** One member and its machine. */
     final class Member implements MemberEnvironment {
         final long id;
-        final FragileDisk disk = new FragileDisk();
         final List<String> logged = new ArrayList<>();
+
+        /** Replaced only immediately before a start. */
+        FragileDisk disk = new FragileDisk();
 
         /** As of the next start. */
         ReplicaSettings settings = SETTINGS;

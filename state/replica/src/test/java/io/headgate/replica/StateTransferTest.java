@@ -137,14 +137,17 @@ final class StateTransferTest {
         interruptEveryStep(seed);
     }
 
-    /** Each round starts from the same directory of member 3, which therefore forgets only what it has accepted. */
+    /** Each round starts from the same directories of all members. Member 3 alone would count as restored. */
     private void interruptEveryStep(int seed) {
-        FragileDisk behind = three.disk.copy();
+        List<Member> members = List.of(one, two, three);
+        List<FragileDisk> disks =
+                members.stream().map(member -> member.disk.copy()).toList();
         int step = 0;
         for (boolean isCut = true; isCut; step++) {
-            three.disk.failPower(/* seed= */ 0);
-            three.disk.lose(_ -> true);
-            behind.list().forEach(name -> three.disk.put(name, behind.bytes(name)));
+            for (int i = 0; i < members.size(); i++) {
+                members.get(i).disk = disks.get(i).copy();
+                members.get(i).start();
+            }
             isCut = isInterrupted(step);
             three.disk.failPower(seed * (step + 1L));
             three.start();
@@ -158,10 +161,7 @@ final class StateTransferTest {
     }
 
     private boolean isInterrupted(int step) {
-        three.start();
         cluster.manual.run(three);
-        // A new term makes the leader forget how far member 3 was.
-        one.failPower();
         cluster.manual.drop();
         three.disk.cutAfter(step);
         try {

@@ -34,6 +34,9 @@ public record MemberStatus(
         List<Alarm> alarms,
         FormatStatus format,
         List<String> errors) {
+    /** A part of the error of a voter that has lost its vote. etcd's status response has no field for that. */
+    public static final String DOES_NOT_VOTE = "does not vote";
+
     public MemberStatus {
         alarms = List.copyOf(alarms);
         errors = List.copyOf(errors);

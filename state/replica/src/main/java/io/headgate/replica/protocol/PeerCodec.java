@@ -46,6 +46,16 @@ public final class PeerCodec {
      */
     private static final long FORMAT_ID_BASE = 1L << 32;
 
+    /**
+     * The fields of a {@link GenerationReport} are pseudo member ids too, so that they protect a cluster of any format.
+     * The highest byte is one of these tags, and the rest is the value. A field that is 0 or false is omitted.
+     */
+    private static final long OF_SENDER_TAG = 1L << 56;
+
+    private static final long OF_RECIPIENT_TAG = 2L << 56;
+    private static final long ONE_OF_TWO_VOTERS_TAG = 3L << 56;
+    private static final long WANTS_REPLY_TAG = 4L << 56;
+
     /** Slot, ballot and kind. */
     private static final int MIN_VOTE_BYTES = 3 * Long.BYTES + 1;
 
@@ -136,12 +146,16 @@ public final class PeerCodec {
                 into.writeByte(LEADER_RESPONSE).writeLong(id);
                 encode(response, into);
             }
-            case PeerMessage.Reachability(var members, var reached, var newestFormat) -> {
+            case PeerMessage.Reachability(var members, var reached, var newestFormat, var generations) -> {
                 into.writeByte(REACHABILITY);
                 Set<Long> heard = new TreeSet<>(members);
                 if (newestFormat > 0) {
                     heard.add(FORMAT_ID_BASE + newestFormat);
                 }
+                addTagged(heard, OF_SENDER_TAG, generations.ofSender());
+                addTagged(heard, OF_RECIPIENT_TAG, generations.ofRecipient());
+                addTagged(heard, ONE_OF_TWO_VOTERS_TAG, generations.isOneOfTwoVoters() ? 1 : 0);
+                addTagged(heard, WANTS_REPLY_TAG, generations.wantsReply() ? 1 : 0);
                 members(heard, into);
                 members(reached, into);
             }
@@ -376,7 +390,30 @@ public final class PeerCodec {
             }
         }
         heard.remove(FORMAT_ID_BASE + newestFormat);
-        return new PeerMessage.Reachability(heard, reached, newestFormat);
+        var generations = new GenerationReport(
+                removeTagged(heard, OF_SENDER_TAG),
+                removeTagged(heard, OF_RECIPIENT_TAG),
+                removeTagged(heard, ONE_OF_TWO_VOTERS_TAG) != 0,
+                removeTagged(heard, WANTS_REPLY_TAG) != 0);
+        return new PeerMessage.Reachability(heard, reached, newestFormat, generations);
+    }
+
+    private static void addTagged(Set<Long> ids, long tag, long value) {
+        if (value != 0) {
+            ids.add(tag | value);
+        }
+    }
+
+    /** Removes the pseudo ids with a tag, and returns their highest value; 0 if there are none. */
+    private static long removeTagged(Set<Long> ids, long tag) {
+        long value = 0;
+        for (long id : List.copyOf(ids)) {
+            if ((id & ~GenerationReport.MAX_GENERATION) == tag) {
+                ids.remove(id);
+                value = Math.max(value, id - tag);
+            }
+        }
+        return value;
     }
 
     private static PaxosMessage consensus(byte kind, ByteBuf frame) {

@@ -40,13 +40,19 @@ public sealed interface PeerMessage {
     record Removed() implements PeerMessage {}
 
     /**
-     * A periodic report of the sender's connectivity and supported format. Never relayed.
+     * A periodic report of the sender's connectivity, supported format and disk generation. Never relayed.
      *
      * @param members the members from which the sender has recently received a direct message
      * @param reached those of them that report the same about the sender
      * @param newestFormat the newest format that the sender's release supports
      */
-    record Reachability(Set<Long> members, Set<Long> reached, int newestFormat) implements PeerMessage {
+    record Reachability(Set<Long> members, Set<Long> reached, int newestFormat, GenerationReport generations)
+            implements PeerMessage {
+        /** Creates the report of a release without generations. */
+        public Reachability(Set<Long> members, Set<Long> reached, int newestFormat) {
+            this(members, reached, newestFormat, GenerationReport.NONE);
+        }
+
         /** Creates the report of a release that supports only format 0. */
         public Reachability(Set<Long> members, Set<Long> reached) {
             this(members, reached, /* newestFormat= */ 0);

@@ -10,6 +10,7 @@ import io.headgate.member.backup.BackupRecord;
 import io.headgate.member.enrolment.ClusterInventory;
 import io.headgate.member.enrolment.MachineRole;
 import io.headgate.pki.CertificateValidity;
+import io.headgate.store.MemberStatus;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -39,9 +40,11 @@ record ClusterSnapshot(
      * @param host of its peer URL; empty if it has none
      */
     record StoreMemberView(String name, String host, boolean isLearner, Gathered<MemberState> state) {
-        /** Returns whether it responds and has a leader. */
+        /** Returns whether it responds, has a leader, and has not lost its vote. */
         boolean isUp() {
-            return state.value() != null && state.value().hasLeader();
+            return state.value() != null
+                    && state.value().hasLeader()
+                    && state.value().errors().stream().noneMatch(error -> error.contains(MemberStatus.DOES_NOT_VOTE));
         }
 
         String subject() {

@@ -95,7 +95,9 @@ final class QuorumRules {
                     "quorum",
                     "store",
                     count + ": no further machine may fail",
-                    up < voters.size() ? "bring back the members that are down" : "run three or five voters"));
+                    up < voters.size()
+                            ? "bring back or replace " + names(member -> !member.isUp())
+                            : "run three or five voters"));
         }
         List<ClusterFinding> found = new ArrayList<>();
         SortedMap<String, List<StoreMemberView>> byHost = voters.stream()

@@ -60,7 +60,10 @@ final class ClusterChecklistTest {
         return NOW.plus(Duration.ofDays(days));
     }
 
-    /** A member is its site's letter or {@code ?}, and its host's digit; {@code -} is down, and {@code +} a learner. */
+    /**
+     * A member is its site's letter or {@code ?}, and its host's digit; {@code -} is down, {@code +} a learner, and
+     * {@code !} has lost its vote.
+     */
     private void members(String words) {
         for (String word : words.split(" ", -1)) {
             String name = "m" + members.size();
@@ -70,7 +73,7 @@ final class ClusterChecklistTest {
             var state = new MemberState(
                     true,
                     unreached.getOrDefault(name, List.of()),
-                    List.of(),
+                    word.contains("!") ? List.of("the member has lost its durable state and does not vote") : List.of(),
                     "1.0",
                     format,
                     Gathered.of(access),
@@ -143,6 +146,7 @@ final class ClusterChecklistTest {
             e1              | store:critical | e:warning
             e1 w2 x3+       | store:critical | e:critical w:critical
             e1 w2 x3-       | store:critical | e:critical w:critical x:passed
+            e1 w2 x3!       | store:critical | e:critical w:critical x:passed
             e1 e2 w3 w4- x5 | store:passed   | e:critical w:passed x:passed
             e1 w2 ?3        | store:passed   | e:unknown w:unknown
             e1 w2 x3 y4 ?5  | store:passed   | e:passed w:passed x:passed y:passed
