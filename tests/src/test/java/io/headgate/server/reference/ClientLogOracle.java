@@ -1,13 +1,17 @@
 package io.headgate.server.reference;
 
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Judges a run by the clients' log, the database's rows and the subscriber's log, and by nothing that Headgate reports.
- * Outages are measured but not judged, because they depend on the machine's load.
+ * Judges a run by the clients' log, the certificates served, the database's rows and the subscriber's log, and by
+ * nothing that Headgate reports. Outages are measured but not judged, because they depend on the machine's load.
  *
  * @param log the requests, in order for each client and kind
  */
@@ -58,6 +62,26 @@ record ClientLogOracle(List<ClientRequest> log) {
                                 "invalid certificates",
                                 log.stream().filter(request -> request.status() == ClientRequest.BAD_CERTIFICATE)))
                 .flatMap(Optional::stream)
+                .toList();
+    }
+
+    /** Returns one line for each machine, host and reason for which a client would have rejected a certificate. */
+    static List<String> invalidCertificates(List<ServedCertificate> served, X509Certificate root) {
+        Map<String, List<ServedCertificate>> invalid = new TreeMap<>();
+        for (ServedCertificate each : served) {
+            each.problem(root)
+                    .map(problem -> "%s served an invalid certificate for %s (%s)"
+                            .formatted(each.machine(), each.host(), problem))
+                    .ifPresent(rule -> invalid.computeIfAbsent(rule, _ -> new ArrayList<>())
+                            .add(each));
+        }
+        return invalid.entrySet().stream()
+                .map(rule -> "%s: %d, from %s to %s"
+                        .formatted(
+                                rule.getKey(),
+                                rule.getValue().size(),
+                                rule.getValue().getFirst().time(),
+                                rule.getValue().getLast().time()))
                 .toList();
     }
 

@@ -3,8 +3,13 @@ package io.headgate.server.reference;
 import static io.headgate.server.reference.ClientRequest.RESOLVING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.pki.CertificateIssuer;
 import io.headgate.server.reference.ClientLogOracle.Disaster;
 import io.headgate.server.reference.ClientRequest.Kind;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -73,6 +78,33 @@ class ClientLogOracleTest {
 
         assertThat(oracle.violations(Set.of(), Set.of("e1"), List.of()))
                 .containsExactly("429s below the limit: 1, from e2 to e2", "invalid certificates: 1, from e3 to e3");
+    }
+
+    @Test
+    void aServedCertificateMustBeValidAtTheTrueTimeForItsHostAndFromTheTrustedRoot() throws GeneralSecurityException {
+        Instant issued = Instant.parse("2030-01-10T00:00:00Z");
+        Duration week = Duration.ofDays(7);
+        var trusted = CertificateIssuer.create("root", issued.minus(week), week.multipliedBy(3));
+        var namesake = CertificateIssuer.create("root", issued.minus(week), week.multipliedBy(3));
+        List<X509Certificate> chain =
+                List.of(trusted.issue("shop", List.of("shop"), issued, week).leaf());
+        List<X509Certificate> foreign =
+                List.of(namesake.issue("shop", List.of("shop"), issued, week).leaf());
+
+        List<String> violations = ClientLogOracle.invalidCertificates(
+                List.of(
+                        new ServedCertificate("valid", "shop", issued, chain),
+                        new ServedCertificate("early", "shop", issued.minusSeconds(2), chain),
+                        new ServedCertificate("early", "shop", issued.minusSeconds(1), chain),
+                        new ServedCertificate("late", "shop", issued.plus(week).plusSeconds(1), chain),
+                        new ServedCertificate("misnamed", "events", issued, chain),
+                        new ServedCertificate("untrusted", "shop", issued, foreign)),
+                trusted.own().leaf());
+
+        assertThat(violations)
+                .map(line -> line.substring(0, line.indexOf(' ')))
+                .containsExactly("early", "late", "misnamed", "untrusted");
+        assertThat(violations.getFirst()).endsWith(": 2, from 2030-01-09T23:59:58Z to 2030-01-09T23:59:59Z");
     }
 
     @Test

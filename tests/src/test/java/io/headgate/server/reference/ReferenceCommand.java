@@ -42,6 +42,9 @@ import picocli.CommandLine.Option;
             "  one-way:FROM:TO     drop them in one direction",
             "  kill:SITE           kill the site's node, then restart it",
             "  pause:SITE          suspend the site's node, then resume it",
+            "  clock:SITE:DAYS     set the wall clock of the site's node off by +DAYS or -DAYS, then correct it",
+            "  clone:SITE          run a copy of the site's node at another address, then stop it",
+            "  restore:SITE        restore the site's node and member from an earlier snapshot, then rejoin",
             "  failover, failback  planned moves to west and to east",
             "  disaster:HOW        lose the writer's site by cut, split or power; drill disaster; it returns; rejoin",
             "",
@@ -53,7 +56,14 @@ import picocli.CommandLine.Option;
 public final class ReferenceCommand implements Callable<Integer> {
     /** The required programs, as {@code tools/counterparts} names them. */
     static final List<String> PROGRAMS = List.of(
-            "ip", "nft", "curl", "openssl", "unbound", "pg_ctlcluster", "/usr/lib/python3/dist-packages/psycopg2");
+            "ip",
+            "nft",
+            "curl",
+            "faketime",
+            "openssl",
+            "unbound",
+            "pg_ctlcluster",
+            "/usr/lib/python3/dist-packages/psycopg2");
 
     private static final Path ROOT = Path.of(System.getProperty("headgate.launcher", "../headgate"))
             .toAbsolutePath()

@@ -7,6 +7,7 @@ import io.headgate.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -49,6 +50,9 @@ final class ReferenceDeployment {
     private final Path logs;
     private final boolean hasAgents;
 
+    /** The library that offsets the nodes' clocks; empty if they use the true time. */
+    private String fakeTimeLibrary = "";
+
     /** The processes that should be running, by the name of their log. */
     private final Map<String, Process> services = new HashMap<>();
 
@@ -62,19 +66,38 @@ final class ReferenceDeployment {
     }
 
     static String nodeAddress(String site) {
-        return "10." + SITES.indexOf(site) + ".1.5";
+        return "10." + SiteFault.SITES.indexOf(site) + ".1.5";
+    }
+
+    static String cloneAddress(String site) {
+        return "10." + SiteFault.SITES.indexOf(site) + ".1.6";
     }
 
     static String databaseAddress(String site) {
         return "10." + SITES.indexOf(site) + ".1.20";
     }
 
-    private static String node(String site) {
+    static String node(String site) {
         return site.equals("witness") ? site : site + "-1";
     }
 
     static void progress(String text) {
         System.out.printf("%tT %s%n", LocalTime.now(ZoneOffset.UTC), text);
+    }
+
+    /** Lets {@link #setClock} change the clocks of the nodes that start from now on. */
+    void useFakeClocks() throws IOException {
+        // The faketime program would stay as the parent, and not pass on signals.
+        fakeTimeLibrary = output("faketime -m now printenv LD_PRELOAD").strip();
+        for (String site : SiteFault.SITES) {
+            setClock(site, "+0");
+        }
+    }
+
+    /** Offsets the wall clock of a site's node by a signed number of days, within a second. */
+    void setClock(String site, String days) throws IOException {
+        Path next = Files.writeString(Path.of("next.clock"), days + "d\n");
+        Files.move(next, Path.of(site + ".clock"), StandardCopyOption.ATOMIC_MOVE);
     }
 
     void start() throws Exception {
@@ -103,26 +126,40 @@ final class ReferenceDeployment {
 
     /** Each machine starts with an empty directory, and gets nothing from another but a token. */
     private void createCluster() throws Exception {
-        String member = joinCommand("headgate cluster init --address 10.0.1.5 --name east-1 --site east");
+        String member = joinCommand("east-1", "headgate cluster init --address 10.0.1.5 --name east-1 --site east");
         startNode("east");
         await("the first member", () -> Files.readString(log("east-1")).contains(" store: "));
-        String witness = joinCommand("headgate cluster token create --role witness");
-        String guard = joinCommand("headgate cluster token create --role guard --uses 2");
-        String client = joinCommand("headgate cluster token create --role client");
-        run("west-1", member + " --name west-1 --site west");
-        startNode("west");
-        run("witness", witness + " --name witness --site third");
-        startNode("witness");
+        String witness = joinCommand("east-1", "headgate cluster token create --role witness");
+        String guard = joinCommand("east-1", "headgate cluster token create --role guard --uses 2");
+        String client = joinCommand("east-1", "headgate cluster token create --role client");
+        join("west", member);
+        join("witness", witness);
         for (String site : SITES) {
             run(site + "-db", guard + " --name " + site + "-db --site " + site);
         }
         run("office", client + " --name office");
-        await("three voters", () -> output("headgate store member list").split("voter", -1).length == 4);
+        awaitVoters();
     }
 
-    /** Runs a command on the first member, and returns the join command that it prints, without the site. */
-    private String joinCommand(String command) throws Exception {
-        run("east-1", command);
+    private void join(String site, String command) throws Exception {
+        run(node(site), command + " --name " + node(site) + " --site " + (site.equals("witness") ? "third" : site));
+        startNode(site);
+    }
+
+    /** Adds a machine again that was removed, and has neither a node file nor data. */
+    void rejoin(String site) throws Exception {
+        String role = site.equals("witness") ? "witness" : "member";
+        join(site, joinCommand("office", "headgate cluster token create --role " + role + " --timeout 1m"));
+        awaitVoters();
+    }
+
+    private void awaitVoters() throws Exception {
+        await("three voters", () -> headgate("store member list").out().split("voter", -1).length == 4);
+    }
+
+    /** Runs a command, and returns the join command that it prints, without the site. */
+    private String joinCommand(String machine, String command) throws Exception {
+        run(machine, command);
         return JOIN.matcher(Files.readString(log("commands")))
                 .results()
                 .toList()
@@ -131,7 +168,14 @@ final class ReferenceDeployment {
     }
 
     void startNode(String site) throws IOException {
-        serve(node(site), node(site), "headgate run headgate.yaml --workers 1 --warm-up off");
+        String clock = fakeTimeLibrary.isEmpty() ? "" : fakeClock(site);
+        serve(node(site), node(site), clock + "headgate run headgate.yaml --workers 1 --warm-up off");
+    }
+
+    /** Returns the prefix of a command whose wall clock, but not its monotonic clock, has a site's offset. */
+    private String fakeClock(String site) {
+        return "env LD_PRELOAD='" + fakeTimeLibrary + "' FAKETIME_TIMESTAMP_FILE=$OFFICE/" + site + ".clock"
+                + " FAKETIME_CACHE_DURATION=1 FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 ";
     }
 
     private void startBesideDatabase(String site) throws IOException {
@@ -158,6 +202,12 @@ final class ReferenceDeployment {
                 "office",
                 "kill -" + signal + " "
                         + Objects.requireNonNull(services.get(node(site))).pid());
+    }
+
+    /** Runs a command at the office while a site's node is suspended. */
+    void runSuspended(String site, String command) throws Exception {
+        long id = Objects.requireNonNull(services.get(node(site))).pid();
+        run("office", "trap 'kill -CONT %1$d' EXIT; kill -STOP %1$d && %2$s".formatted(id, command));
     }
 
     /** Kills every process of a site. Writes that are only in the page cache survive. */
@@ -210,6 +260,11 @@ final class ReferenceDeployment {
         return Files.readAllLines(log("billing"));
     }
 
+    /** Returns the lines that a service has logged. */
+    Stream<String> logLines(String service) throws IOException {
+        return Files.readAllLines(log(service)).stream();
+    }
+
     /** Polls a condition, which may fail meanwhile. Fails immediately if a service has exited. */
     void await(String description, Callable<Boolean> condition) throws Exception {
         long startNanos = System.nanoTime();
@@ -251,8 +306,12 @@ final class ReferenceDeployment {
 
     /** Runs {@code headgate} at the office in this process, so that the start of a JVM does not compete with a load. */
     RunningStore.Run headgate(String arguments) throws IOException {
+        return headgate(arguments, "1m");
+    }
+
+    RunningStore.Run headgate(String arguments, String timeout) throws IOException {
         String title = "%tT office$ headgate %s%n".formatted(LocalTime.now(ZoneOffset.UTC), arguments);
-        RunningStore.Run run = RunningStore.headgate((arguments + " --timeout 1m").split(" ", -1));
+        RunningStore.Run run = RunningStore.headgate((arguments + " --timeout " + timeout).split(" ", -1));
         Files.writeString(log("commands"), title + run.out() + run.err(), StandardOpenOption.APPEND);
         return run;
     }

@@ -23,6 +23,12 @@ class ReferenceDeploymentTest {
 
     @Test
     @Timeout(value = 45, unit = TimeUnit.MINUTES)
+    void wrongClocksClonesAndOldSnapshotsAreReportedAndLeaveNothingBehind() {
+        assertPasses("--faults=clone:east,restore:west,clock:west:+10,clock:west:-10,clock:east:+40,restore:east");
+    }
+
+    @Test
+    @Timeout(value = 45, unit = TimeUnit.MINUTES)
     void harmfulChangesStayInTheFirstStageAndHarmlessOnesArePromoted() {
         assertPasses("--rollouts");
     }

@@ -29,6 +29,8 @@ final class ReferenceRun {
     private final ReferenceDeployment deployment;
     private final ReferenceClients clients;
     private final ReferenceSteering steering;
+    private final MachineFaults machines;
+    private final CertificateProbe certificates;
     private final List<String> clientNames;
     private final List<ClientLogOracle.Disaster> disasters = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
@@ -40,6 +42,8 @@ final class ReferenceRun {
         this.deployment = deployment;
         this.clients = clients;
         this.clientNames = clientNames;
+        machines = new MachineFaults(deployment);
+        certificates = new CertificateProbe(Path.of("root.pem"));
         steering = new ReferenceSteering(deployment, new CatalogVisitors(Path.of("root.pem"), CatalogVisitors.HOST));
     }
 
@@ -55,6 +59,10 @@ final class ReferenceRun {
         Path logs = Path.of(arguments[0]);
         boolean hasAgents = Boolean.getBoolean("agents");
         var deployment = new ReferenceDeployment(logs, hasAgents);
+        List<String> steps = Stream.of(arguments).skip(1).toList();
+        if (steps.stream().anyMatch(step -> step.startsWith(SiteFault.Kind.CLOCK.word() + ":"))) {
+            deployment.useFakeClocks();
+        }
         deployment.start();
         boolean isSigned = Boolean.getBoolean("dnssec");
         if (isSigned) {
@@ -65,7 +73,6 @@ final class ReferenceRun {
         var run = new ReferenceRun(
                 deployment, new ReferenceClients(Path.of("root.pem"), logs.resolve("client.log")), names);
         run.awaitFirstResponses();
-        List<String> steps = Stream.of(arguments).skip(1).toList();
         boolean hasPassed;
         Integer consolePort = Integer.getInteger("console");
         if (Boolean.getBoolean("incidents")) {
@@ -119,11 +126,19 @@ final class ReferenceRun {
     private boolean test(List<SiteFault> faults) throws Exception {
         startClients();
         try {
+            certificates.start("shop.example.com");
+            certificates.start("events.example.com");
             steering.start();
+            certificates.start(CatalogVisitors.HOST);
+            takeSnapshots(faults, SiteFault.SITES);
             awaitService(clientNames, "before the first fault");
             for (int i = 0; i < faults.size(); i++) {
                 progress("%d/%d %s (writer: %s)".formatted(i + 1, faults.size(), faults.get(i), writer));
                 measure(faults.get(i));
+                if (faults.get(i).kind() == SiteFault.Kind.RESTORE) {
+                    takeSnapshots(
+                            faults.subList(i + 1, faults.size()), faults.get(i).arguments());
+                }
             }
             steering.finish(writer);
             clients.stop();
@@ -146,8 +161,21 @@ final class ReferenceRun {
             clients.stop();
             deployment.run("office", "network heal");
         }
+        certificates.stop();
         deployment.succeeds("headgate history");
         return report();
+    }
+
+    /** Takes a snapshot of each of these sites that a later fault restores, and lets the store move on from it. */
+    private void takeSnapshots(List<SiteFault> later, List<String> sites) throws Exception {
+        for (String site : sites) {
+            if (later.stream()
+                    .anyMatch(fault -> fault.kind() == SiteFault.Kind.RESTORE
+                            && fault.arguments().contains(site))) {
+                machines.takeSnapshot(site);
+                awaitService(clientNames, "after the snapshot of " + site);
+            }
+        }
     }
 
     private void measure(SiteFault fault) throws Exception {
@@ -160,6 +188,8 @@ final class ReferenceRun {
         awaitReplication();
         long toMillis = clients.nowMillis();
         steering.checkWriter(writer, "after " + fault);
+        machines.awaitHealthy("after " + fault);
+        awaitCertificates("after " + fault);
         ClientLogOracle oracle = oracle();
         boolean hasRestarted = writer.equals(before) && !primaryStart().equals(started);
         if (hasRestarted
@@ -200,6 +230,16 @@ final class ReferenceRun {
                 hold(fault);
                 deployment.signalNode(arguments, "CONT");
             }
+            case CLOCK ->
+                machines.wrongClock(
+                        fault.arguments().getFirst(), fault.arguments().getLast(), () -> hold(fault));
+            case CLONE ->
+                machines.cloneMachine(arguments, () -> {
+                    hold(fault);
+                    awaitService(clientNames, "beside the clone");
+                    steering.checkWriter(writer, "beside the clone");
+                });
+            case RESTORE -> machines.restore(arguments, () -> hold(fault));
             case FAILOVER, FAILBACK -> {
                 deployment.run("office", "headgate drill " + fault.kind().word() + " plan.yaml --yes");
                 writer = ReferenceDeployment.other(writer);
@@ -283,6 +323,19 @@ final class ReferenceRun {
         }
     }
 
+    /** Waits until both nodes present certificates again, without which none could be invalid. */
+    private void awaitCertificates(String when) throws Exception {
+        int seen = certificates.log().size();
+        for (String site : ReferenceDeployment.SITES) {
+            String node = ReferenceDeployment.node(site);
+            deployment.await(
+                    "a certificate from " + node + " " + when,
+                    () -> certificates.log().stream()
+                            .skip(seen)
+                            .anyMatch(served -> served.machine().equals(node)));
+        }
+    }
+
     /** Waits until the standby has the rows that the primary has now, and returns the time of the call. */
     private long awaitReplication() throws Exception {
         long nowMillis = clients.nowMillis();
@@ -331,7 +384,13 @@ final class ReferenceRun {
                 oracle.missing(Kind.EVENT, delivered).size(),
                 deliveries.size() - delivered.size());
         System.out.println(steering.summary());
+        List<ServedCertificate> served = certificates.log();
+        System.out.printf(
+                "certificates: %d handshakes, %d different chains%n",
+                served.size(),
+                served.stream().map(ServedCertificate::chain).distinct().count());
         violations.addAll(oracle.violations(rows, delivered, disasters));
+        violations.addAll(ClientLogOracle.invalidCertificates(served, certificates.root()));
         System.out.println(violations.isEmpty() ? "PASSED" : "FAILED: " + String.join("\nFAILED: ", violations));
         return violations.isEmpty();
     }

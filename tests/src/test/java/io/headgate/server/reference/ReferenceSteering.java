@@ -136,7 +136,7 @@ final class ReferenceSteering {
     private void apply(int eastCapacity) throws Exception {
         Files.writeString(
                 Path.of("steered.yaml"), configuration(Files.readString(Path.of("shop.yaml")), eastCapacity, token));
-        deployment.run("office", "headgate apply steered.yaml --carry --emergency --wait 1m");
+        deployment.run("office", "headgate apply steered.yaml --carry --emergency --wait 1m --timeout 1m");
     }
 
     private void dns(String arguments) throws Exception {

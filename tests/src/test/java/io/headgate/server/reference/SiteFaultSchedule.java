@@ -12,6 +12,12 @@ final class SiteFaultSchedule {
     private static final int RECOVERY_SECONDS = 10;
     private static final int MOVE_SECONDS = 30;
     private static final int DISASTER_SECONDS = 160;
+    private static final List<SiteFault.Kind> OTHER_KINDS = Stream.of(SiteFault.Kind.values())
+            .filter(kind -> !kind.movesWriter())
+            .toList();
+
+    /** In days: past the renewal of a local certificate, of a machine's, past its expiry, and before its issue. */
+    private static final List<String> CLOCK_OFFSETS = List.of("+10", "+40", "+100", "-10");
 
     private SiteFaultSchedule() {}
 
@@ -46,17 +52,20 @@ final class SiteFaultSchedule {
             secondsLeft -= DISASTER_SECONDS + 3 * MOVE_SECONDS;
         }
         List<SiteFault.Kind> deck = new ArrayList<>();
-        while (secondsLeft > 0) {
+        // From ten minutes on, a run has every kind.
+        int minimumFaults = minutes < 10 ? 1 : faults.size() + OTHER_KINDS.size();
+        while (secondsLeft > 0 || faults.size() < minimumFaults) {
             if (deck.isEmpty()) {
-                Stream.of(SiteFault.Kind.values())
-                        .filter(kind -> !kind.movesWriter())
-                        .forEach(deck::add);
+                deck.addAll(OTHER_KINDS);
                 Collections.shuffle(deck, random);
             }
             SiteFault.Kind kind = deck.removeLast();
             var sites = new ArrayList<>(SiteFault.SITES);
             Collections.shuffle(sites, random);
-            var fault = new SiteFault(kind, sites.subList(0, kind.arity), 5 + random.nextInt(41));
+            List<String> arguments = kind == SiteFault.Kind.CLOCK
+                    ? List.of(sites.getFirst(), CLOCK_OFFSETS.get(random.nextInt(CLOCK_OFFSETS.size())))
+                    : sites.subList(0, kind.arity);
+            var fault = new SiteFault(kind, arguments, 5 + random.nextInt(41));
             faults.add(random.nextInt(faults.size() + 1), fault);
             secondsLeft -= fault.seconds() + RECOVERY_SECONDS;
         }
