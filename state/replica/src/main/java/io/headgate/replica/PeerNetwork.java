@@ -474,10 +474,16 @@ final class PeerNetwork implements AutoCloseable {
     private final class Listener extends ChannelInboundHandlerAdapter {
         private long from;
 
+        /** Whether the connection was rejected. The decoder still passes on the frames that it has buffered. */
+        private boolean isRejected;
+
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             ByteBuf frame = (ByteBuf) message;
             try {
+                if (isRejected) {
+                    return;
+                }
                 if (from != 0) {
                     PeerMessage decoded = PeerCodec.decode(frame);
                     // The clone may have connected while the original was down.
@@ -593,6 +599,7 @@ final class PeerNetwork implements AutoCloseable {
         }
 
         private void reject(ChannelHandlerContext context, String why) {
+            isRejected = true;
             // Omit the ephemeral port, so that repeated warnings are throttled.
             Object from = context.channel().remoteAddress() instanceof InetSocketAddress address
                     ? AddressText.of(address.getAddress())

@@ -106,6 +106,23 @@ class PeerNetworkTest {
         }
     }
 
+    @Test
+    void framesThatArriveWithARejectedHandshakeAreIgnored() throws Exception {
+        try (var one = new ReportingMember(1, NIO);
+                var peer = new Socket(one.address.getAddress(), one.address.getPort())) {
+            ByteBuf frames = Unpooled.buffer();
+            PeerCodec.encode(new PeerHandshake(/* cluster= */ 9, 2, 1, 1), frames);
+            PeerCodec.encode(new PeerHandshake(1, 2, 1, 1), frames);
+            PeerCodec.encode(new PeerMessage.Reachability(Set.of(), Set.of()), frames);
+            peer.getOutputStream().write(ByteBufUtil.getBytes(frames));
+
+            assertThat(peer.getInputStream().read()).isEqualTo(-1);
+            // The event loop runs a task only after it has handled all three frames.
+            one.loop.submit(() -> {}).get();
+            assertThat(one.reports).hasValue(0);
+        }
+    }
+
     private static boolean canWrite(Socket socket, byte[] bytes) {
         try {
             socket.getOutputStream().write(bytes);
