@@ -47,6 +47,12 @@ record ClusterSnapshot(
                     && state.value().errors().stream().noneMatch(error -> error.contains(MemberStatus.DOES_NOT_VOTE));
         }
 
+        /** Returns whether the TLS handshake with it failed, on either side, because of a certificate's dates. */
+        boolean failsOnCertificateDates() {
+            return state.failure().contains("certificate_expired")
+                    || state.failure().contains("a clock is wrong");
+        }
+
         String subject() {
             return "members." + name;
         }

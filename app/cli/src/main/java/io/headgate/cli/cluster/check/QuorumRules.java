@@ -51,7 +51,9 @@ final class QuorumRules {
                         "members",
                         member.subject(),
                         "no status: " + member.state().failure(),
-                        "start or replace it, or open its client port to this machine"));
+                        member.failsOnCertificateDates()
+                                ? "check its clock and this machine's, and the dates of both certificates"
+                                : "start or replace it, or open its client port to this machine"));
             } else if (!state.hasLeader()) {
                 found.add(warning(
                         "members", member.subject(), "has no leader", "check that it reaches the other peer ports"));

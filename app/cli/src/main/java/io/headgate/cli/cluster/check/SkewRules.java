@@ -47,8 +47,19 @@ final class SkewRules {
 
     private static List<ClusterFinding> memberClocks(ClusterSnapshot cluster) {
         List<ClusterFinding> found = new ArrayList<>();
+        boolean isAcceptedElsewhere =
+                cluster.members().stream().anyMatch(member -> member.state().value() != null);
         for (StoreMemberView member : cluster.members()) {
             String subject = member.subject();
+            // A clock that is far off cannot be read, because TLS fails first.
+            if (isAcceptedElsewhere && member.failsOnCertificateDates()) {
+                found.add(warning(
+                        "clocks",
+                        subject,
+                        "its clock is probably wrong: " + member.state().failure(),
+                        NTP));
+                continue;
+            }
             found.addAll(member.state()
                     .check(
                             "clocks",

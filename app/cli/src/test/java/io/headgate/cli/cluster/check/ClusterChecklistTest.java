@@ -348,6 +348,21 @@ final class ClusterChecklistTest {
         assertThat(results("clocks")).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            the peer sent the TLS alert certificate_expired     | late:warning
+            a certificate is not valid yet, or a clock is wrong | late:warning
+            Connection refused                                  | late:unknown
+            """)
+    void aMemberThatAloneFailsOnCertificateDatesHasAWrongClock(String failure, String expected) {
+        members.add(new StoreMemberView("late", "9", /* isLearner= */ false, Gathered.failed(failure)));
+        assertThat(results("clocks")).isEqualTo("late:unknown");
+
+        members("e1 w2");
+
+        assertThat(results("clocks")).isEqualTo(expected);
+    }
+
     @Test
     void aFleetWithoutARolloutPolicyIsWarned() {
         members("e1");
