@@ -40,7 +40,8 @@ final class MachineFaults {
 
     void wrongClock(String site, String days, Hold hold) throws Exception {
         deployment.setClock(site, days);
-        awaitFinding("clocks", site, days.startsWith("+") ? "ahead" : "behind");
+        awaitFinding(
+                "clocks", site, "its clock is (probably wrong|\\d+s " + (days.startsWith("+") ? "ahead)" : "behind)"));
         hold.run();
         deployment.setClock(site, "+0");
     }
@@ -99,7 +100,7 @@ final class MachineFaults {
         deployment.await("cluster check to pass " + when, () -> {
             List<Finding> findings = findings();
             List<Finding> open = findings.stream()
-                    .filter(finding -> CHECKS.contains(finding.id) && !finding.severity.equals("passed"))
+                    .filter(finding -> CHECKS.contains(finding.id) && !finding.severity.equals("PASSED"))
                     .toList();
             if (!open.isEmpty()) {
                 throw new IOException(open.toString());
