@@ -52,6 +52,9 @@ interface MemberEnvironment extends DiskWorker {
     /** A monotonic clock, for any thread. Compare by subtraction. */
     long nanoTime();
 
+    /** Returns the time of the wall clock, in milliseconds since 1970. */
+    long wallMillis();
+
     RandomGenerator random();
 
     /** Returns the executor for clients' reads that miss the cache. Any thread may use it. */

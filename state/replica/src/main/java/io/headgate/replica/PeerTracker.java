@@ -17,8 +17,8 @@ import java.util.function.BiConsumer;
 
 /**
  * Tracks the other members and sends messages to them. It knows their addresses, the route to each, and the status that
- * each reports periodically: which members it hears, which format it supports, the generation of its disk, and whether
- * that is full.
+ * each reports periodically: which members it hears, which format it supports, its time, the generation of its
+ * disk, and whether that is full.
  *
  * <p>Confined to the replica's thread.
  */
@@ -35,6 +35,7 @@ final class PeerTracker {
     private final AppliedState state;
     private final DiskGenerations generations;
     private final boolean isRestart;
+    private final MajorityTime time = new MajorityTime();
 
     /** The peers whose report has arrived since this member started. */
     private final Set<Long> reporters = new HashSet<>();
@@ -96,6 +97,7 @@ final class PeerTracker {
     void follow(Map<Long, MemberDirectoryEntry> directory) {
         environment.retainPeers(directory.keySet());
         routes.keepOnly(directory.keySet());
+        time.keepOnly(directory.keySet());
         withAmnesia.retainAll(directory.keySet());
         supportedFormats.keySet().retainAll(directory.keySet());
         generations.forgetRemoved(directory.keySet(), state.membership().highestId());
@@ -121,7 +123,8 @@ final class PeerTracker {
             return;
         }
         switch (message) {
-            case PeerMessage.Reachability(var members, var reached, var format, var report) -> {
+            case PeerMessage.Reachability(var members, var reached, var format, var report, var wallMillis) -> {
+                time.record(from, wallMillis, now);
                 routes.recordReport(from, members, reached);
                 supportedFormats.put(from, new ReportedFormat(format, now));
                 receive(from, report);
@@ -178,7 +181,12 @@ final class PeerTracker {
                         routes.heard(now),
                         routes.reached(now),
                         environment.newestFormat(),
-                        generations.reportFor(to, isOneOfTwoVoters, wantsReply)));
+                        generations.reportFor(to, isOneOfTwoVoters, wantsReply),
+                        environment.wallMillis()));
+    }
+
+    long wallMillis() {
+        return time.millis(environment.wallMillis(), environment.nanoTime());
     }
 
     List<Long> unreached() {

@@ -492,6 +492,11 @@ final class Replica {
         return peers.unreached();
     }
 
+    /** Returns the time with which to date events; see {@link MajorityTime}. */
+    long wallMillis() {
+        return peers.wallMillis();
+    }
+
     /**
      * A member's status at the end of a step.
      *

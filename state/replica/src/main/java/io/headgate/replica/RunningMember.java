@@ -289,8 +289,8 @@ public final class RunningMember implements EventMember, AutoCloseable {
 
     @Override
     public CompletableFuture<Object> submitEventCommand(Bytes command, int appendedEvents) {
-        var content = new CommandBatch.Content.ForEvents(System.currentTimeMillis(), command);
-        return onLoop(() -> replica.submit(content, appendedEvents));
+        return onLoop(() ->
+                replica.submit(new CommandBatch.Content.ForEvents(replica.wallMillis(), command), appendedEvents));
     }
 
     @Override
@@ -464,6 +464,11 @@ public final class RunningMember implements EventMember, AutoCloseable {
         @Override
         public long nanoTime() {
             return System.nanoTime();
+        }
+
+        @Override
+        public long wallMillis() {
+            return System.currentTimeMillis();
         }
 
         @Override

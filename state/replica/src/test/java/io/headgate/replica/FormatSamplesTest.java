@@ -98,8 +98,8 @@ final class FormatSamplesTest {
     /** Earlier releases decode the same bytes as a report with further members, which they never look up. */
     @Test
     void generationsAreEncodedAsMemberIds() {
-        var report = new PeerMessage.Reachability(Set.of(1L), Set.of(), 0, new GenerationReport(5, 6, true, true));
-        Set<Long> ids = Set.of(1L, (1L << 56) + 5, (2L << 56) + 6, (3L << 56) + 1, (4L << 56) + 1);
+        var report = new PeerMessage.Reachability(Set.of(1L), Set.of(), 0, new GenerationReport(5, 6, true, true), 7);
+        Set<Long> ids = Set.of(1L, (1L << 56) + 5, (2L << 56) + 6, (3L << 56) + 1, (4L << 56) + 1, (5L << 56) + 7);
         ByteBuf frame = Unpooled.buffer();
         ByteBuf earlier = Unpooled.buffer();
 

@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * rarely.
  */
 final class ManualCluster {
+    private static final long WALL_MILLIS = 1_800_000_000_000L;
+
     static final ReplicaSettings SETTINGS = ClusterScenario.SETTINGS;
     private static final int MILLI = 1_000_000;
 
@@ -162,6 +164,8 @@ final class ManualCluster {
         /** Replaced only immediately before a start. */
         FragileDisk disk = new FragileDisk();
 
+        long clockErrorMillis;
+
         /** As of the next start. */
         ReplicaSettings settings = SETTINGS;
 
@@ -283,6 +287,11 @@ final class ManualCluster {
         @Override
         public long nanoTime() {
             return nowNanos;
+        }
+
+        @Override
+        public long wallMillis() {
+            return WALL_MILLIS + nowNanos / 1_000_000 + clockErrorMillis;
         }
 
         /** Never the same number twice, and always about the same: half of it, modulo whatever, is n ms. */

@@ -497,6 +497,11 @@ public final class SimulatedMember implements Node<ClusterMessage> {
         }
 
         @Override
+        public long wallMillis() {
+            return environment.wallMillis();
+        }
+
+        @Override
         public RandomGenerator random() {
             return environment.random();
         }

@@ -27,7 +27,7 @@ public record CommandBatch(BatchId name, long timeMillis, List<Content> contents
         /**
          * A command for the event store.
          *
-         * @param wallMillis the wall clock of the member that received the command, because the log's time is only
+         * @param wallMillis the wall time at the member that received the command, because the log's time is only
          *     logical
          * @param command as {@link io.headgate.events.codec.EventStoreCodec} encodes it
          */

@@ -47,7 +47,7 @@ public final class PeerCodec {
     private static final long FORMAT_ID_BASE = 1L << 32;
 
     /**
-     * The fields of a {@link GenerationReport} are pseudo member ids too, so that they protect a cluster of any format.
+     * The wall time and the fields of a {@link GenerationReport} are pseudo member ids too, so they need no format.
      * The highest byte is one of these tags, and the rest is the value. A field that is 0 or false is omitted.
      */
     private static final long OF_SENDER_TAG = 1L << 56;
@@ -55,6 +55,7 @@ public final class PeerCodec {
     private static final long OF_RECIPIENT_TAG = 2L << 56;
     private static final long ONE_OF_TWO_VOTERS_TAG = 3L << 56;
     private static final long WANTS_REPLY_TAG = 4L << 56;
+    private static final long WALL_TIME_TAG = 5L << 56;
 
     /** Slot, ballot and kind. */
     private static final int MIN_VOTE_BYTES = 3 * Long.BYTES + 1;
@@ -146,7 +147,12 @@ public final class PeerCodec {
                 into.writeByte(LEADER_RESPONSE).writeLong(id);
                 encode(response, into);
             }
-            case PeerMessage.Reachability(var members, var reached, var newestFormat, var generations) -> {
+            case PeerMessage.Reachability(
+                    var members,
+                    var reached,
+                    var newestFormat,
+                    var generations,
+                    var wallMillis) -> {
                 into.writeByte(REACHABILITY);
                 Set<Long> heard = new TreeSet<>(members);
                 if (newestFormat > 0) {
@@ -156,6 +162,7 @@ public final class PeerCodec {
                 addTagged(heard, OF_RECIPIENT_TAG, generations.ofRecipient());
                 addTagged(heard, ONE_OF_TWO_VOTERS_TAG, generations.isOneOfTwoVoters() ? 1 : 0);
                 addTagged(heard, WANTS_REPLY_TAG, generations.wantsReply() ? 1 : 0);
+                addTagged(heard, WALL_TIME_TAG, Math.max(0, wallMillis));
                 members(heard, into);
                 members(reached, into);
             }
@@ -395,7 +402,8 @@ public final class PeerCodec {
                 removeTagged(heard, OF_RECIPIENT_TAG),
                 removeTagged(heard, ONE_OF_TWO_VOTERS_TAG) != 0,
                 removeTagged(heard, WANTS_REPLY_TAG) != 0);
-        return new PeerMessage.Reachability(heard, reached, newestFormat, generations);
+        long wallMillis = removeTagged(heard, WALL_TIME_TAG);
+        return new PeerMessage.Reachability(heard, reached, newestFormat, generations, wallMillis);
     }
 
     private static void addTagged(Set<Long> ids, long tag, long value) {

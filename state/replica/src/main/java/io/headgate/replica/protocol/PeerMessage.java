@@ -40,17 +40,19 @@ public sealed interface PeerMessage {
     record Removed() implements PeerMessage {}
 
     /**
-     * A periodic report of the sender's connectivity, supported format and disk generation. Never relayed.
+     * A periodic report of the sender's connectivity, supported format, disk generation and time. Never relayed.
      *
      * @param members the members from which the sender has recently received a direct message
      * @param reached those of them that report the same about the sender
      * @param newestFormat the newest format that the sender's release supports
+     * @param wallMillis the sender's wall clock; 0 from a release that does not report it
      */
-    record Reachability(Set<Long> members, Set<Long> reached, int newestFormat, GenerationReport generations)
+    record Reachability(
+            Set<Long> members, Set<Long> reached, int newestFormat, GenerationReport generations, long wallMillis)
             implements PeerMessage {
         /** Creates the report of a release without generations. */
         public Reachability(Set<Long> members, Set<Long> reached, int newestFormat) {
-            this(members, reached, newestFormat, GenerationReport.NONE);
+            this(members, reached, newestFormat, GenerationReport.NONE, /* wallMillis= */ 0);
         }
 
         /** Creates the report of a release that supports only format 0. */

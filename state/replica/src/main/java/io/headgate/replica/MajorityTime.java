@@ -1,0 +1,46 @@
+package io.headgate.replica;
+
+import io.headgate.events.EventClock;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The wall time with which a member dates events: its own, unless more members agree on another. An event from a clock
+ * that is days behind would exceed its maximum age at once. Sans-I/O; confined to the replica's thread.
+ */
+final class MajorityTime {
+    /** Each peer's wall time minus this member's monotonic time. It remains valid while the peer is down. */
+    private final Map<Long, Long> basesMillis = new TreeMap<>();
+
+    /** Records the wall time in a peer's report; 0 if its release sends none. */
+    void record(long peer, long wallMillis, long nowNanos) {
+        if (wallMillis > 0) {
+            basesMillis.put(peer, wallMillis - TimeUnit.NANOSECONDS.toMillis(nowNanos));
+        }
+    }
+
+    void keepOnly(Set<Long> members) {
+        basesMillis.keySet().retainAll(members);
+    }
+
+    long millis(long ownMillis, long nowNanos) {
+        long monotonicMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos);
+        int ownSupport = 1 + support(ownMillis - monotonicMillis);
+        for (long base : basesMillis.values()) {
+            if (support(base) > ownSupport) {
+                return base + monotonicMillis;
+            }
+        }
+        return ownMillis;
+    }
+
+    private int support(long baseMillis) {
+        int peers = 0;
+        for (long other : basesMillis.values()) {
+            peers += Math.abs(other - baseMillis) <= EventClock.TOLERANCE_MILLIS ? 1 : 0;
+        }
+        return peers;
+    }
+}

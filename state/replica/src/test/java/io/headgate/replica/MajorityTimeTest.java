@@ -1,0 +1,30 @@
+package io.headgate.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import io.headgate.replica.ManualCluster.Member;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class MajorityTimeTest {
+    private final ManualCluster cluster = new ManualCluster(3);
+    private final Member one = cluster.member(1);
+    private final Member two = cluster.member(2);
+    private final Member three = cluster.member(3);
+
+    @ParameterizedTest
+    @ValueSource(ints = {-10, 10})
+    void aMemberWithAWrongClockDatesEventsByTheOthersAlsoWhileOneIsDown(int days) {
+        Stream.of(one, two, three).forEach(Member::start);
+        cluster.pass(3_000, one, two, three);
+
+        two.clockErrorMillis = Duration.ofDays(days).toMillis();
+        cluster.pass(3_000, one, two);
+
+        assertThat(one.replica().wallMillis()).isEqualTo(one.wallMillis());
+        assertThat(two.replica().wallMillis()).isCloseTo(one.wallMillis(), within(1_000L));
+    }
+}
