@@ -548,8 +548,13 @@ public final class Proxy implements AutoCloseable {
         onEachWorker(worker -> {
             worker.addTo(total);
             long nowNanos = System.nanoTime();
-            worker.visitRequests((route, _, startNanos) ->
-                    total.route(route.host(), route.name()).addOpen(nowNanos - startNanos, 1));
+            worker.visitRequests((route, _, startNanos, hasResponse) -> {
+                RouteStats stats = total.route(route.host(), route.name());
+                stats.addOpen(nowNanos - startNanos, 1);
+                if (!hasResponse) {
+                    stats.addUnanswered(nowNanos - startNanos);
+                }
+            });
         });
         pools.addTo(total);
         return total;

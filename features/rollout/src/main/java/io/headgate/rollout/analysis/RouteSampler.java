@@ -102,8 +102,8 @@ final class RouteSampler {
                     outcomes.add(reading);
                 }
             });
-            // The clients of an endpoint that hangs give up before the response timeout produces a 5xx response.
-            long abandoned = interval.of(RouteStats::cancelledByClient);
+            // An endpoint that hangs may produce no 5xx response within a stage, and none once its clients have left.
+            long abandoned = interval.of(RouteStats::cancelledByClient) + Math.max(0, interval.of(RouteStats::hanging));
             var waits = new FailureTally(interval.of(RouteStats::responses) + abandoned, abandoned);
             if (isConcerned && waits.total() > 0) {
                 outcomes.add(new SignalReading(series, hostSeries, subject, RolloutSignal.LATENCY, waits));

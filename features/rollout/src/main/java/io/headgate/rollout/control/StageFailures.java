@@ -86,7 +86,7 @@ final class StageFailures {
         boolean isUsual = failure.past().rate() >= USUAL_RATE;
         if (SignalModel.of(failure.signal()).cause() == SignalModel.Cause.CLIENT
                 || failure.signal() == RolloutSignal.LATENCY) {
-            // Clients can cause 4xx responses, and abandon requests, at will.
+            // Clients can cause 4xx responses, and slow or abandoned requests, at will.
             return !hasSuccesses && !isUsual;
         }
         // A busy subject whose outage precedes the change is left to the sequential test.

@@ -27,6 +27,8 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeSamplerTest {
     private static final long FAST_NANOS = 2_000_000;
@@ -96,11 +98,16 @@ class NodeSamplerTest {
         assertThat(failures(sampler)).isEmpty();
     }
 
-    @Test
-    void anAbandonedRequestIsAnOutcomeEvenWithoutAKnownLatency() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anAbandonedOrHangingRequestIsAnOutcomeEvenWithoutAKnownLatency(boolean hangs) throws IOException {
         var sampler = new NodeSampler(
                 AnalysisScope.general(List.of(), List.of()), configuration(8080, TWO_ROUTES), counters());
-        events.add(stats -> stats.route("shop", "shop[0]").cancelled());
+        events.add(stats -> stats.route("shop", "shop[1]").addUnanswered(FAST_NANOS));
+        events.add(
+                hangs
+                        ? stats -> stats.route("shop", "shop[0]").addUnanswered(5_000 * FAST_NANOS)
+                        : stats -> stats.route("shop", "shop[0]").cancelled());
 
         assertThat(sampler.next(counters()).outcomes())
                 .filteredOn(reading -> reading.counts().failed() > 0)

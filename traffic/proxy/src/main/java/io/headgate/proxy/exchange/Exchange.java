@@ -109,7 +109,7 @@ public final class Exchange {
     /** Passes the request to {@code visitor} if it is in flight on a route. */
     public void visit(OpenRequestVisitor visitor) {
         if (route != null && active()) {
-            visitor.visit(route, poolName(), startNanos);
+            visitor.visit(route, poolName(), startNanos, /* hasResponse= */ status > 0);
         }
     }
 

@@ -33,6 +33,8 @@ public final class RouteStats implements RouteCounters {
 
     static final int BUCKETS = BOUNDS_NANOS.length + 1;
 
+    private static final long HANGING_NANOS = 5_000_000_000L;
+
     private final long[] byClass = new long[6];
     private final long[] buckets = new long[BUCKETS];
     /** The requests in flight by their age; null unless any were counted. */
@@ -46,6 +48,7 @@ public final class RouteStats implements RouteCounters {
     private long notModified;
     private long retries;
     private long cancelled;
+    private long hanging;
     private long readTimeouts;
 
     /** The part of the responses that a cache has served without a successful fetch; null until there is one. */
@@ -87,6 +90,16 @@ public final class RouteStats implements RouteCounters {
     /** Adds requests that have been in flight for this long, or subtracts them if {@code count} is negative. */
     public void addOpen(long ageNanos, int count) {
         ownOpenBuckets()[bucket(ageNanos)] += count;
+    }
+
+    /** Counts a request in flight that has no response head yet. */
+    public void addUnanswered(long ageNanos) {
+        hanging += ageNanos > HANGING_NANOS ? 1 : 0;
+    }
+
+    /** Returns the {@linkplain #addUnanswered added} requests that have waited for longer than most clients do. */
+    public long hanging() {
+        return hanging;
     }
 
     private long[] ownOpenBuckets() {
@@ -207,6 +220,7 @@ public final class RouteStats implements RouteCounters {
         total.rejected += rejected;
         total.retries += retries;
         total.cancelled += cancelled;
+        total.hanging += hanging;
         total.readTimeouts += readTimeouts;
         filterCounters.forEach((counter, value) -> total.cell(counter)[0] += value[0]);
     }

@@ -7,5 +7,5 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface OpenRequestVisitor {
     /** Receives one request. Its {@code pool} is null unless it is being forwarded. */
-    void visit(Route route, @Nullable String pool, long startNanos);
+    void visit(Route route, @Nullable String pool, long startNanos, boolean hasResponse);
 }

@@ -96,7 +96,7 @@ public final class WorkerCanaries {
     }
 
     private OpenRequestVisitor counter(long nowNanos, int count) {
-        return (route, pool, startNanos) -> {
+        return (route, pool, startNanos, _) -> {
             RouteStats stats = stats(route, pool, startNanos);
             if (stats != null) {
                 stats.addOpen(nowNanos - startNanos, count);
