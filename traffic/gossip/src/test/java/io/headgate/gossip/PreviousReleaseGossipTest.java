@@ -1,5 +1,7 @@
 package io.headgate.gossip;
 
+import java.lang.reflect.Method;
+import java.lang.reflect.Constructor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -41,14 +43,19 @@ class PreviousReleaseGossipTest {
     }
 
     @Test
-    void bothReleasesAssignTheSameCheckers() throws IOException {
+    void bothReleasesAssignTheSameCheckers() throws IOException, ReflectiveOperationException {
         try (var previous = previous()) {
             Class<?> old = type(previous, "CheckerAssignment");
+            Constructor<?> constructor = old.getDeclaredConstructor(String.class, SortedSet.class);
+            Method includes = old.getDeclaredMethod("includes", String.class);
+            constructor.setAccessible(true);
+            includes.setAccessible(true);
             for (String name : names) {
                 var assignment = new CheckerAssignment(name, names);
+                Object earlier = constructor.newInstance(name, names);
                 for (int i = 0; i < 1_000; i++) {
                     String subject = "api/" + i;
-                    assertThat(call(old, "include", name, subject, names)).isEqualTo(assignment.includes(subject));
+                    assertThat(includes.invoke(earlier, subject)).isEqualTo(assignment.includes(subject));
                 }
             }
         }
