@@ -14,6 +14,7 @@ import io.headgate.log.FaultyRange;
 import io.headgate.log.HardStateValue;
 import io.headgate.log.LogRecovery;
 import io.headgate.log.SlotContent;
+import io.headgate.replica.policy.DiskGenerations;
 import io.headgate.replica.protocol.ClusterFormats;
 import io.headgate.replica.protocol.EntryKindCodec;
 import java.io.UncheckedIOException;

@@ -1,7 +1,9 @@
 package io.headgate.replica;
 
 import io.headgate.consensus.Membership;
+import io.headgate.replica.policy.DiskGenerations;
 import io.headgate.replica.policy.FullDiskTracker;
+import io.headgate.replica.policy.MajorityTime;
 import io.headgate.replica.policy.PeerRoutes;
 import io.headgate.replica.protocol.GenerationReport;
 import io.headgate.replica.protocol.MemberDirectoryEntry;

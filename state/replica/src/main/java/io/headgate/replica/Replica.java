@@ -12,6 +12,8 @@ import io.headgate.consensus.PaxosRejection;
 import io.headgate.consensus.PaxosStatus;
 import io.headgate.consensus.Payload;
 import io.headgate.replica.lock.LockRouter;
+import io.headgate.replica.policy.DiskGenerations;
+import io.headgate.replica.policy.MajorityTime;
 import io.headgate.replica.policy.StoreCapacity;
 import io.headgate.replica.policy.WarningThrottle;
 import io.headgate.replica.protocol.BatchId;

@@ -22,6 +22,7 @@ import io.headgate.log.LogProblem;
 import io.headgate.log.LogRecovery;
 import io.headgate.pages.DamagedPageException;
 import io.headgate.pages.PageFile;
+import io.headgate.replica.policy.DiskGenerations;
 import io.headgate.replica.protocol.BatchId;
 import io.headgate.replica.protocol.ClusterFormats;
 import io.headgate.replica.protocol.MalformedDataException;

@@ -1,4 +1,4 @@
-package io.headgate.replica;
+package io.headgate.replica.policy;
 
 import io.headgate.events.EventClock;
 import java.util.Map;
@@ -10,22 +10,22 @@ import java.util.concurrent.TimeUnit;
  * The wall time with which a member dates events: its own, unless more members agree on another. An event from a clock
  * that is days behind would exceed its maximum age at once. Sans-I/O; confined to the replica's thread.
  */
-final class MajorityTime {
+public final class MajorityTime {
     /** Each peer's wall time minus this member's monotonic time. It remains valid while the peer is down. */
     private final Map<Long, Long> basesMillis = new TreeMap<>();
 
     /** Records the wall time in a peer's report; 0 if its release sends none. */
-    void record(long peer, long wallMillis, long nowNanos) {
+    public void record(long peer, long wallMillis, long nowNanos) {
         if (wallMillis > 0) {
             basesMillis.put(peer, wallMillis - TimeUnit.NANOSECONDS.toMillis(nowNanos));
         }
     }
 
-    void keepOnly(Set<Long> members) {
+    public void keepOnly(Set<Long> members) {
         basesMillis.keySet().retainAll(members);
     }
 
-    long millis(long ownMillis, long nowNanos) {
+    public long millis(long ownMillis, long nowNanos) {
         long monotonicMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos);
         int ownSupport = 1 + support(ownMillis - monotonicMillis);
         for (long base : basesMillis.values()) {

@@ -1,4 +1,4 @@
-package io.headgate.replica;
+package io.headgate.replica.policy;
 
 import io.headgate.log.DurableLog;
 import io.headgate.log.HardStateValue;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A member that is sent a higher generation than its own has lost writes.
  * </ol>
  *
- * <p>A restarted member ignores the consensus messages of a peer until it has that peer's report ({@link PeerTracker}),
+ * <p>A restarted member ignores the consensus messages of a peer until it has that peer's report ({@code PeerTracker}),
  * so it never forms a quorum with a member that knows better. A peer that has been cut off since the snapshot does not
  * know better, and a snapshot that misses less than a second of writes has the same generation. To cover those cases,
  * each restart would have to wait for all members.
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The stored value is the member's own generation (8 bytes), followed by the id (2) and generation (8) of each peer.
  * Earlier releases preserve it without reading it.
  */
-final class DiskGenerations {
+public final class DiskGenerations {
     private static final int PEER_BYTES = Short.BYTES + Long.BYTES;
 
     /** Further peers are remembered only until a restart. */
@@ -49,7 +49,7 @@ final class DiskGenerations {
     private long forgiven;
 
     /** @param stored the value in the log; null if it has none */
-    DiskGenerations(@Nullable HardStateValue stored) {
+    public DiskGenerations(@Nullable HardStateValue stored) {
         switch (stored) {
             case null -> {}
             // Any lower guess could be below a reported generation, and would cost an intact member its vote.
@@ -64,12 +64,12 @@ final class DiskGenerations {
         durable = written;
     }
 
-    long written() {
+    public long written() {
         return written;
     }
 
     /** Increments this member's generation, and returns the value to store. */
-    ByteBuffer advance() {
+    public ByteBuffer advance() {
         written = Math.min(Math.max(written, forgiven) + 1, GenerationReport.MAX_GENERATION);
         ByteBuffer value = ByteBuffer.allocate(DurableLog.MOST_HARD_STATE_BYTES).putLong(written);
         peers.entrySet().stream()
@@ -79,27 +79,27 @@ final class DiskGenerations {
     }
 
     /** Records that the log is durable through the write of a generation. */
-    void synced(long generation) {
+    public void synced(long generation) {
         durable = Math.max(durable, generation);
     }
 
     /** Records a peer's report, and returns whether it shows that this member's disk has lost writes. */
-    boolean revealsRollback(long from, GenerationReport report) {
+    public boolean revealsRollback(long from, GenerationReport report) {
         peers.merge(from, report.ofSender(), Math::max);
         return report.ofRecipient() > Math.max(written, forgiven);
     }
 
     /** Continues after a generation that the disk has lost, on a member that keeps its vote. */
-    void skipTo(long generation) {
+    public void skipTo(long generation) {
         forgiven = Math.max(forgiven, generation);
     }
 
-    GenerationReport reportFor(long peer, boolean isOneOfTwoVoters, boolean wantsReply) {
+    public GenerationReport reportFor(long peer, boolean isOneOfTwoVoters, boolean wantsReply) {
         return new GenerationReport(durable, peers.getOrDefault(peer, 0L), isOneOfTwoVoters, wantsReply);
     }
 
     /** Forgets the peers that have been removed. Their ids are never reused. */
-    void forgetRemoved(Set<Long> members, long highestId) {
+    public void forgetRemoved(Set<Long> members, long highestId) {
         peers.keySet().removeIf(peer -> peer <= highestId && !members.contains(peer));
     }
 }
