@@ -233,7 +233,7 @@ class ArchitectureTest {
                 // Writers that may block for good, which a supervised task replaces.
                 "LogWriterPool",
                 // Work whose result goes to its caller.
-                "DnsNode|HashingPool|KafkaWorker|PeerQueryCall|PrivateMemberClient|StoreMember",
+                "DnsNode|HashingPool|KafkaWorker|MemberClocks|PeerQueryCall|PrivateMemberClient|StoreMember",
                 "PublishHandler|HttpSubscriberClient|UrlSender|StatsResponder");
         noClasses()
                 .that()
