@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 import io.headgate.replica.ManualCluster.Member;
 import java.time.Duration;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -22,6 +23,16 @@ final class MajorityTimeTest {
         cluster.pass(3_000, one, two, three);
 
         two.clockErrorMillis = Duration.ofDays(days).toMillis();
+        cluster.pass(3_000, one, two);
+
+        assertThat(one.replica().wallMillis()).isEqualTo(one.wallMillis());
+        assertThat(two.replica().wallMillis()).isCloseTo(one.wallMillis(), within(1_000L));
+    }
+
+    @Test
+    void theLaterClockWinsATie() {
+        two.clockErrorMillis = Duration.ofDays(-10).toMillis();
+        Stream.of(one, two).forEach(Member::start);
         cluster.pass(3_000, one, two);
 
         assertThat(one.replica().wallMillis()).isEqualTo(one.wallMillis());

@@ -8,7 +8,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The wall time with which a member dates events: its own, unless more members agree on another. An event from a clock
- * that is days behind would exceed its maximum age at once. Sans-I/O; confined to the replica's thread.
+ * that is days behind would exceed its maximum age at once, while one from a clock that is ahead is only kept longer.
+ * So the later time wins a tie. Sans-I/O; confined to the replica's thread.
  */
 public final class MajorityTime {
     /** Each peer's wall time minus this member's monotonic time. It remains valid while the peer is down. */
@@ -27,13 +28,17 @@ public final class MajorityTime {
 
     public long millis(long ownMillis, long nowNanos) {
         long monotonicMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos);
-        int ownSupport = 1 + support(ownMillis - monotonicMillis);
+        long ownBase = ownMillis - monotonicMillis;
+        long best = ownBase;
+        int most = 1 + support(ownBase);
         for (long base : basesMillis.values()) {
-            if (support(base) > ownSupport) {
-                return base + monotonicMillis;
+            int support = support(base);
+            if (support > most || (support == most && base - best > EventClock.TOLERANCE_MILLIS)) {
+                best = base;
+                most = support;
             }
         }
-        return ownMillis;
+        return best + monotonicMillis;
     }
 
     private int support(long baseMillis) {
