@@ -1,10 +1,10 @@
 package io.headgate.gossip;
 
-import java.lang.reflect.Method;
-import java.lang.reflect.Constructor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
