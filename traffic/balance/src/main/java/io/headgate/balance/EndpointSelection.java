@@ -75,8 +75,19 @@ public final class EndpointSelection {
      * The usable endpoints, as of one {@link #refresh}.
      *
      * @param hasAvailable whether one of them is available
+     * @param hasUnchecked whether an endpoint that takes new work has not had its first health check
      */
-    record Usable(EndpointTier own, EndpointTier others, long ownShare, int activeLevel, boolean hasAvailable) {}
+    record Usable(
+            EndpointTier own,
+            EndpointTier others,
+            long ownShare,
+            int activeLevel,
+            boolean hasAvailable,
+            boolean hasUnchecked) {
+        boolean isEmpty() {
+            return own.size() + others.size() == 0;
+        }
+    }
 
     private final Balancer balancer;
     private final BalancerPlan plan;
@@ -228,8 +239,7 @@ public final class EndpointSelection {
 
     /** Returns whether no endpoint is usable, full or not. */
     public boolean isEmpty() {
-        Usable now = usable();
-        return now.own.size() + now.others.size() == 0;
+        return usable().isEmpty();
     }
 
     /**
@@ -252,15 +262,10 @@ public final class EndpointSelection {
         return false;
     }
 
-    /** Returns whether an endpoint that takes new work has not had its first health check yet. */
-    public boolean hasUnchecked() {
-        for (int index : scope.members()) {
-            EndpointState state = balancer.endpoint(index);
-            if (state.spec().takesNewWork() && state.health() == EndpointHealth.PENDING) {
-                return true;
-            }
-        }
-        return false;
+    /** Returns whether no endpoint is usable, but one may become so by its first health check. */
+    public boolean awaitsFirstCheck() {
+        Usable now = usable();
+        return now.isEmpty() && now.hasUnchecked;
     }
 
     /** Returns whether an endpoint belongs to this selection, usable or not. */
@@ -321,11 +326,21 @@ public final class EndpointSelection {
                         scope.newOthersTier(balancer::endpoint, this::effectiveWeight, lastOther),
                         ownShare(),
                         activeLevel,
-                        hasAvailableInUse());
+                        hasAvailableInUse(),
+                        hasUnchecked());
                 usable = now;
             }
             return now;
         }
+    }
+
+    private boolean hasUnchecked() {
+        for (var state : endpoints) {
+            if (state.spec().takesNewWork() && state.health() == EndpointHealth.PENDING) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean isForNeed(EndpointState state) {

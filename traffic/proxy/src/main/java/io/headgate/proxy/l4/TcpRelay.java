@@ -2,7 +2,6 @@ package io.headgate.proxy.l4;
 
 import io.headgate.balance.BalancingPolicy;
 import io.headgate.balance.EndpointOutcome;
-import io.headgate.balance.EndpointSelection;
 import io.headgate.balance.TriedEndpoints;
 import io.headgate.base.ErrorText;
 import io.headgate.preamble.ProxyProtocolHeader;
@@ -313,9 +312,7 @@ public final class TcpRelay extends TimerWheel.Timer
 
     /** Waits for up to the connect timeout while a pool has no usable endpoint only because none has been checked. */
     private void connectOnceChecked(WorkerPool to, long nowNanos) {
-        EndpointSelection endpoints = to.selection(/* ofRoute= */ null);
-        if (endpoints.isEmpty()
-                && endpoints.hasUnchecked()
+        if (to.selection(/* ofRoute= */ null).awaitsFirstCheck()
                 && nowNanos - connectStartNanos < to.pool().timeouts().connect().toNanos()) {
             state = State.CONNECTING;
             worker.wheel().arm(this, nowNanos + UNCHECKED_POLL_NANOS);

@@ -112,7 +112,7 @@ public final class Layer4Snapshot {
         return this;
     }
 
-    Layer4Snapshot connectTimeout(Duration changed) {
+    public Layer4Snapshot connectTimeout(Duration changed) {
         poolTimeouts = new Pool.Timeouts(changed, poolTimeouts.idle(), poolTimeouts.response());
         return this;
     }

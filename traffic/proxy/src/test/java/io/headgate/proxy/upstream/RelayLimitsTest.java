@@ -8,6 +8,7 @@ import io.headgate.balance.HealthPolicy;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.l4.UdpSessionHandover;
 import io.headgate.proxy.script.RedisScript;
+import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.testing.Layer4Snapshot;
 import io.headgate.proxy.testing.RawHttp1Connection;
 import io.headgate.proxy.testing.RunningProxy;
@@ -170,6 +171,7 @@ class RelayLimitsTest {
                     .swap(Layer4Snapshot.to(endpoint.address())
                             .whenAllDown(AllDownPolicy.REFUSE)
                             .health(check)
+                            .connectTimeout(Duration.ofMinutes(1))
                             .tcp());
             try (Socket probe = endpoint.take();
                     RawHttp1Connection _ = proxy.connect().send("x")) {
@@ -182,6 +184,27 @@ class RelayLimitsTest {
                 try (Socket relayed = endpoint.take()) {
                     assertThat(relayed.getInputStream().read()).isEqualTo('x');
                 }
+            }
+        }
+    }
+
+    @Test
+    void aClientStopsWaitingForTheFirstCheckAtTheConnectTimeout() throws Exception {
+        try (var endpoint = new TcpEndpoint()) {
+            var policy = new HealthPolicy(Duration.ofMinutes(1), Duration.ofMinutes(1), 1, 1, 0);
+            var check = new Pool.HealthCheck(policy, new Pool.HealthCheck.Probe.Script(new RedisScript()), null, null);
+            proxy.proxy()
+                    .swap(Layer4Snapshot.to(endpoint.address())
+                            .whenAllDown(AllDownPolicy.REFUSE)
+                            .health(check)
+                            .connectTimeout(Duration.ofMillis(50))
+                            .tcp());
+            try (Socket _ = endpoint.take();
+                    RawHttp1Connection _ = proxy.connect()) {
+                RunningProxy.await(
+                        "the rejection",
+                        () -> proxy.listenerStats().disconnects().containsKey(DisconnectReason.NO_ENDPOINT));
+                assertThat(endpoint.waiting()).isZero();
             }
         }
     }
