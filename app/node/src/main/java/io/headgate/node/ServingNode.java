@@ -34,6 +34,7 @@ import io.headgate.node.console.ConsoleComponent;
 import io.headgate.node.dns.DnsNode;
 import io.headgate.node.dnssec.DnssecComponent;
 import io.headgate.node.kernel.KernelListeners;
+import io.headgate.node.memory.MemoryComponent;
 import io.headgate.node.sites.SitesComponent;
 import io.headgate.node.sql.SqlListener;
 import io.headgate.node.sql.SqlProblems;
@@ -148,6 +149,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             components.add(new StatsComponent(proxy));
             purges = components.add(new PurgeComponent(context));
             var cache = components.add(new CacheComponent(context, purges));
+            components.add(new MemoryComponent(context, cache::memoryBytes));
             components.add(new CanaryComponent(context, dns::followPromotions));
             steering = components.add(new SteeringComponent(
                     context,

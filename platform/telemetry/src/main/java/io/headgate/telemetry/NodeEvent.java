@@ -80,6 +80,8 @@ public record NodeEvent(long id, Instant time, Kind kind, String message, Sequen
         LIMIT,
         /** Clients are refused, as the process may not open many more files. */
         DESCRIPTORS,
+        /** Memory pressure has reached a higher level, or has ended. */
+        MEMORY,
         /** A UDP listener has dropped datagrams. */
         DATAGRAMS_DROPPED,
         /** A FastCGI application has written to its error stream. */

@@ -423,4 +423,9 @@ public final class ChunkedScanner {
     public Trailers trailers() {
         return trailers;
     }
+
+    /** Returns whether the next octet is the first of a chunk's size. */
+    public boolean isBeforeSize() {
+        return place == Place.SIZE && sizeDigits == 0;
+    }
 }

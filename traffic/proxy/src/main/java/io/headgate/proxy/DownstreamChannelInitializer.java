@@ -5,6 +5,7 @@ import io.headgate.proxy.http2.Http2DownstreamConnection;
 import io.headgate.proxy.io.HttpChannelOptions;
 import io.headgate.proxy.l4.Layer4Listeners;
 import io.headgate.proxy.l4.TlsPassthrough;
+import io.headgate.proxy.memory.ConnectionMemory;
 import io.headgate.proxy.route.ProxyHeaderPolicy;
 import io.headgate.proxy.route.RouteAction;
 import io.headgate.proxy.route.SocketFile;
@@ -19,6 +20,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoop;
 import io.netty.channel.epoll.EpollSocketChannel;
@@ -55,13 +57,20 @@ final class DownstreamChannelInitializer extends ChannelInitializer<Channel> {
             channel.close();
             return;
         }
-        if (!hasDescriptor(worker, channel) || !listener.admitConnection()) {
+        ConnectionMemory.Kind kind =
+                listener.listener().tls() == null ? ConnectionMemory.Kind.HTTP : ConnectionMemory.Kind.HTTPS;
+        if (!hasDescriptor(worker, channel) || !worker.memory().admits(kind) || !listener.admitConnection()) {
             listener.stats().refused++;
             channel.close();
             return;
         }
-        channel.closeFuture().addListener(_ -> listener.connectionClosed());
-        HttpChannelOptions.apply(channel);
+        ConnectionMemory memory = worker.memory().open(kind, () -> shed(channel));
+        channel.attr(ConnectionMemory.OF_CHANNEL).set(memory);
+        channel.closeFuture().addListener(_ -> {
+            listener.connectionClosed();
+            memory.release();
+        });
+        HttpChannelOptions.apply(channel, worker.buffers());
         InetSocketAddress peer = inet(channel.remoteAddress());
         ProxyHeaderPolicy policy = listener.listener().proxyProtocol();
         if (policy.reads(peer.getAddress())) {
@@ -73,6 +82,16 @@ final class DownstreamChannelInitializer extends ChannelInitializer<Channel> {
         } else {
             worker.accepted(channel);
             install(worker, listener, channel, peer, /* proxySource= */ null);
+        }
+    }
+
+    /** A reset also frees the kernel's queue, and keeps a body without a length from appearing complete. */
+    private static void shed(Channel channel) {
+        ChannelOutboundBuffer unwritten = channel.unsafe().outboundBuffer();
+        if (channel.attr(ConnectionMemory.OF_CHANNEL).get().isIdle() && unwritten != null && unwritten.isEmpty()) {
+            channel.close();
+        } else {
+            HttpChannelOptions.reset(channel);
         }
     }
 

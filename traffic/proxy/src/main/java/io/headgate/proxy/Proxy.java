@@ -17,6 +17,8 @@ import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.io.TcpSyscalls;
 import io.headgate.proxy.l4.Layer4Listeners;
 import io.headgate.proxy.l4.UdpSessionHandover;
+import io.headgate.proxy.memory.MemoryReading;
+import io.headgate.proxy.memory.NodeMemory;
 import io.headgate.proxy.quic.QuicServer;
 import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.route.Listener;
@@ -81,6 +83,7 @@ public final class Proxy implements AutoCloseable {
     private final AtomicInteger outboundRequests = new AtomicInteger();
 
     private final ProxyEvent.Sink events;
+    private final SharedResources shared;
     private final SharedPools pools = new SharedPools(this::publish);
     private final HealthFeed health = new HealthFeed();
     private final HealthProber prober;
@@ -138,6 +141,7 @@ public final class Proxy implements AutoCloseable {
             }
             this.transport = transport.resolve();
             this.events = events;
+            this.shared = shared;
             group = new MultiThreadIoEventLoopGroup(
                     workers, new DefaultThreadFactory("headgate-worker"), this.transport.ioHandlerFactory());
             SecureRandom seeds = new SecureRandom();
@@ -164,6 +168,16 @@ public final class Proxy implements AutoCloseable {
 
     public IoTransport transport() {
         return transport;
+    }
+
+    /** Returns the account of the node's memory. */
+    public NodeMemory memory() {
+        return shared.memory();
+    }
+
+    /** Applies a measurement to {@link #memory}. Never blocks; one thread at a time may call this. */
+    public void measured(MemoryReading reading, long nowNanos) {
+        shared.update(reading, nowNanos);
     }
 
     /** Returns the table of managed certificates and ACME challenges, which all listeners consult from then on. */

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Formats the response of {@code /status} for the terminal: a summary and one table per kind of object. Stateless. */
@@ -169,6 +170,10 @@ public final class StatusText {
                     text,
                     "console: " + console.count("sessions") + " sessions, " + console.count("views") + " pages served");
         }
+        RowCells memory = status.part("memory");
+        if (memory != null) {
+            memory(text, memory, status.rows("memoryUses"));
+        }
         RowCells warmUp = status.part("warmUp");
         if (warmUp != null) {
             line(
@@ -202,6 +207,36 @@ public final class StatusText {
         if (rejected != null) {
             line(text, "REJECTED at " + seconds(rejected, "time") + ":");
             rejected.texts("problems").forEach(problem -> line(text, "  " + problem));
+        }
+    }
+
+    private static void memory(StringBuilder text, RowCells memory, List<RowCells> uses) {
+        line(
+                text,
+                "memory: %d of %d MiB (%s), limit %d MiB"
+                                .formatted(
+                                        memory.count("usedBytes") >> 20,
+                                        memory.count("capacityBytes") >> 20,
+                                        memory.text("scarcest"),
+                                        memory.count("limitBytes") >> 20)
+                        + (memory.has("shedding") ? ", PRESSURE: " + memory.text("shedding") : ""));
+        for (String kind : List.of("measured", "reserved")) {
+            nonZero(
+                    text,
+                    kind + " MiB",
+                    uses.stream()
+                            .filter(use -> use.text("kind").equals(kind))
+                            .map(use -> Map.entry(use.text("use"), use.count("bytes") >> 20)));
+        }
+        nonZero(text, "shed", memory.counts("shed").entrySet().stream());
+    }
+
+    private static void nonZero(StringBuilder text, String title, Stream<Map.Entry<String, Long>> counts) {
+        String listed = counts.filter(each -> each.getValue() > 0)
+                .map(each -> each.getKey() + " " + each.getValue())
+                .collect(Collectors.joining(", "));
+        if (!listed.isEmpty()) {
+            line(text, "  " + title + ": " + listed);
         }
     }
 

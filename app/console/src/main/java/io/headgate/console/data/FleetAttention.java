@@ -79,6 +79,9 @@ final class FleetAttention {
         if (!node.isServing()) {
             warn(subject + " is " + status.text("state"), "", page, RunbookSection.NODE_NOT_READY);
         }
+        if (status.has("memory_shedding")) {
+            warn(subject + " is short of memory", "Now " + status.text("memory_shedding"), page, RunbookSection.MEMORY);
+        }
         if (node.isOutdated()) {
             report(
                     node,

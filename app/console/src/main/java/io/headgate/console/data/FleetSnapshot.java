@@ -53,6 +53,7 @@ public final class FleetSnapshot implements FleetData {
             "fleet_sites",
             "writers",
             "backend_canaries",
+            "memory_uses",
             "tasks",
             "drills");
 

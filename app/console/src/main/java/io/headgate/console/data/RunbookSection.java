@@ -18,6 +18,7 @@ public enum RunbookSection {
     TRACING("spans-do-not-reach-the-collector"),
     STALE_RESPONSES("a-route-serves-stale-responses"),
     CACHE("the-cache-has-a-problem"),
+    MEMORY("a-node-is-short-of-memory"),
     TASK("a-background-task-fails"),
     DELIVERY("events-are-not-delivered-or-publishers-get-507"),
     REJECTED("a-configuration-change-has-no-effect"),

@@ -74,6 +74,20 @@ final class NodePages {
                     .add("SQL deadlocks", Cell.of(status.count("sql_deadlocks")))
                     .add("SQL lost locks", Cell.of(status.count("sql_lost_locks")));
         }
+        if (status.has("memory_pressure")) {
+            facts.add(
+                            "Memory",
+                            Cell.of(Formats.bytes(status.count("memory_used_bytes")) + " of "
+                                            + Formats.bytes(status.count("memory_capacity_bytes")))
+                                    .withNote(status.text("memory_scarcest") + "; limit "
+                                            + Formats.bytes(status.count("memory_limit_bytes"))))
+                    .add(
+                            "Memory pressure",
+                            Cell.badge(
+                                            status.has("memory_shedding") ? StatusLevel.WARNING : StatusLevel.GOOD,
+                                            status.text("memory_pressure"))
+                                    .withNote(status.text("memory_shedding")));
+        }
         rejection(status).ifPresent(view::add);
         List<DataRow> events =
                 Objects.requireNonNullElse(request.optional(request.data().events()), List.of());
@@ -82,9 +96,21 @@ final class NodePages {
         if (!addresses.isEmpty()) {
             view.add(anycast(addresses));
         }
+        List<DataRow> uses = request.fleet().rows().where("memory_uses", "node", name);
+        if (!uses.isEmpty()) {
+            view.add(memory(uses));
+        }
         return view.add(table(
                 request,
                 events.stream().filter(event -> event.text("node").equals(name)).toList()));
+    }
+
+    private static DataTable<DataRow> memory(List<DataRow> uses) {
+        return new DataTable<>("Memory by use", uses)
+                .keyedBy(row -> row.text("use"))
+                .column("Use", row -> Cell.of(row.text("use")))
+                .column("Kind", row -> Cell.of(row.text("kind")))
+                .column("Size", row -> Cell.of(Formats.bytes(row.count("bytes"))));
     }
 
     private static DataTable<DataRow> anycast(List<DataRow> addresses) {

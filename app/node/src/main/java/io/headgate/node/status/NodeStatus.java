@@ -38,6 +38,8 @@ import io.headgate.node.dns.DnsRow;
 import io.headgate.node.dnssec.SignedZoneRow;
 import io.headgate.node.dnssec.SigningRow;
 import io.headgate.node.kernel.KernelEndpointRow;
+import io.headgate.node.memory.MemoryRow;
+import io.headgate.node.memory.MemoryUseRow;
 import io.headgate.node.sites.SiteStatusRow;
 import io.headgate.node.sites.WriterRow;
 import io.headgate.node.sql.SqlRow;
@@ -237,6 +239,11 @@ public record NodeStatus(
                             gauge("headgate_predecessor_ending"),
                             notInJson()),
                     reportedPart("warmUp", "JIT warm-up of this process; null if there was none.", WarmUpRow.RELATION),
+                    reportedPart(
+                            "memory",
+                            "The account of the node's memory; null until it has been measured.",
+                            MemoryRow.RELATION),
+                    reportedRows("memoryUses", "The node's memory by use.", MemoryUseRow.RELATION),
                     text("transport", "I/O transport in use, such as epoll.", NodeStatus::transport),
                     count("workers", "Number of event loops.", NodeStatus::workers, gauge("headgate_workers")),
                     count(

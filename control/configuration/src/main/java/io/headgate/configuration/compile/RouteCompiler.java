@@ -173,6 +173,7 @@ final class RouteCompiler {
     /** Compiles a route that has matched no part of the path, without filters and thus with literal values only. */
     private static Route route(HostConfig host, RouteConfig route) {
         ActionConfig.Forwarding forwarding = route.action().forwarding();
+        BufferPolicy buffer = route.filter(BufferPolicy.class).orElse(BufferPolicy.DEFAULT);
         var options = new Route.Options(
                 route.visibility() != RouteConfig.Visibility.PUBLIC,
                 forwarding == null
@@ -180,9 +181,8 @@ final class RouteCompiler {
                         : forwarding.timeouts().tunnel(),
                 route.follows(),
                 tracing(route.tracing()),
-                /* measuresBodies= */ !route.filter(BufferPolicy.class)
-                        .map(BufferPolicy::streamsRequest)
-                        .orElse(false));
+                /* mayBufferRequest= */ !buffer.streamsRequest(),
+                /* mayBufferResponse= */ !buffer.streamsResponse());
         var compiled = new Route(
                 host.id(),
                 route.name(),

@@ -61,7 +61,7 @@ final class VerifiedTokenCache {
         budget = shared.evictingBudget("verified tokens")
                 .open(
                         loop,
-                        () -> shared.scaled(maxBytes),
+                        () -> shared.cacheBytes(maxBytes),
                         () -> entries.firstEntry().getValue().usedMillis,
                         this::evictEldest);
     }

@@ -194,7 +194,7 @@ final class BodyTransfer implements ResponseSource {
             position += region.count();
             out.file(region);
         } else {
-            ByteBuf chunk = read(out, Math.min(available, CHUNK_BYTES));
+            ByteBuf chunk = read(out, Math.min(available, out.partBytes(CHUNK_BYTES)));
             if (chunk != null) {
                 out.data(chunk);
             }

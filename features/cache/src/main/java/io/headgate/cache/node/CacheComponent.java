@@ -135,6 +135,12 @@ public final class CacheComponent implements NodeComponent, FilterProvider {
         }
     }
 
+    /** Returns the memory that the entries take. Any thread. */
+    public long memoryBytes() {
+        CacheService running = service;
+        return running == null ? 0 : running.cache().memory().usedBytes();
+    }
+
     @Override
     public void saveForHandover() {
         CacheService running = service;

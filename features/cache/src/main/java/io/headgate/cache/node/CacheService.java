@@ -110,7 +110,7 @@ final class CacheService {
     synchronized void resize(@Nullable CacheConfig config) {
         CacheSizes next = CacheSizes.of(config == null ? CacheConfig.DEFAULT : config);
         sizes = next;
-        cache.resize(next.memoryBytes(), next.maxEntryBytes());
+        fitMemory();
         if (config == null) {
             cache.clear();
         }
@@ -123,6 +123,11 @@ final class CacheService {
         }
     }
 
+    /** Applies the configured size, or less of it under memory pressure. */
+    private void fitMemory() {
+        cache.resize(context.proxy().memory().cacheBytes(sizes.memoryBytes()), sizes.maxEntryBytes());
+    }
+
     synchronized void closeDisk() {
         cache.useDisk(null);
         onDisk(DiskTier::close);
@@ -130,6 +135,7 @@ final class CacheService {
     }
 
     synchronized void maintain() {
+        fitMemory();
         cache.maintain();
         long evicted = cache.stats().evictions();
         if (trimmer != null && evicted > seenEvictions) {

@@ -1,8 +1,7 @@
 package io.headgate.cache.node;
 
-import com.sun.management.OperatingSystemMXBean;
 import io.headgate.configuration.cache.CacheConfig;
-import java.lang.management.ManagementFactory;
+import io.headgate.process.MemoryProbe;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,11 +13,9 @@ record CacheSizes(long memoryBytes, long configuredMemoryBytes, long maxEntryByt
     private static final int DEFAULT_DIVISOR = 16;
     private static final int MAX_DIVISOR = 4;
 
-    /** Returns the sizes for this machine, or for its container if that has a memory limit. */
+    /** Returns the sizes for this node's memory. */
     static CacheSizes of(CacheConfig config) {
-        return of(
-                config,
-                ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize());
+        return of(config, MemoryProbe.limitBytes());
     }
 
     static CacheSizes of(CacheConfig config, long nodeBytes) {

@@ -482,7 +482,7 @@ final class ProxyPass {
             route.put("buffer", true);
         } else {
             OutputMap buffer = OutputMap.of("request", requests);
-            route.put("buffer", responses ? buffer.put("response", true) : buffer);
+            route.put("buffer", responses || !module.equals("proxy") ? buffer.put("response", responses) : buffer);
         }
     }
 

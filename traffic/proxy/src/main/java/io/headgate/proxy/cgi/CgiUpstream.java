@@ -8,7 +8,6 @@ import io.headgate.http.ResponseHead;
 import io.headgate.http.Trailers;
 import io.headgate.proxy.cgi.CgiCodec.Part;
 import io.headgate.proxy.io.HttpChannelOptions;
-import io.headgate.proxy.io.TransferBuffers;
 import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.upstream.AttemptFailure;
 import io.headgate.proxy.upstream.ExclusiveConnection;
@@ -207,7 +206,7 @@ public final class CgiUpstream extends ChannelInboundHandlerAdapter implements E
 
     @Override
     public boolean writable() {
-        return discardsRequest || TransferBuffers.OF_PROCESS.isWritable(channel());
+        return discardsRequest || worker.buffers().isWritable(channel());
     }
 
     @Override

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * The body of a request that is read completely before an endpoint is chosen, and is then sent once for each attempt.
  * Confined to one event loop.
  *
- * <p>An optional body is read only to learn its length, because WSGI applications take one without a length for empty.
- * If it is long or pauses, it is <em>cut</em>: the forwarder sends the part that is here, and streams the rest.
+ * <p>An optional body is one that is buffered by default. If it is too long, pauses or finds no space, it is
+ * <em>cut</em>: the forwarder sends the part that is here, and streams the rest.
  */
 final class BufferedRequest {
     /**
@@ -27,10 +27,22 @@ final class BufferedRequest {
      */
     private static final int PROGRESS_DIVISOR = 1024;
 
-    /** The longest optional body, and the longest pause in it. */
-    private static final int MAX_OPTIONAL_BYTES = 1 << 20;
+    /** The longest body that is measured, and the longest pause in it. */
+    private static final int MAX_MEASURED_BYTES = 1 << 20;
 
-    private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MAX_MEASURED_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    enum Purpose {
+        /** The route or the endpoint's protocol needs the whole body. */
+        REQUIRED,
+        /** Learns the length, because WSGI applications take a body without one for empty. Optional. */
+        MEASURE,
+        /**
+         * Keeps a slow client from occupying an application's worker. Optional: a client that is silent for half of
+         * its timeout may be waiting for the start of the response.
+         */
+        SPARE_ENDPOINT
+    }
 
     private final RequestForwarder forwarder;
     private final Downstream downstream;
@@ -38,6 +50,7 @@ final class BufferedRequest {
     private final long maxBytes;
     private final BodySpool spool;
     private final boolean isOptional;
+    private final long maxPauseNanos;
 
     /** When an optional body last grew, or its client was resumed. */
     private long progressNanos;
@@ -55,23 +68,23 @@ final class BufferedRequest {
     private @Nullable UpstreamStream sendingTo;
 
     BufferedRequest(
-            ProxyWorker worker,
-            RequestForwarder forwarder,
-            Downstream downstream,
-            RouteCounters counters,
-            boolean isOptional) {
-        this.isOptional = isOptional;
+            ProxyWorker worker, RequestForwarder forwarder, Downstream downstream, Exchange exchange, Purpose purpose) {
         this.forwarder = forwarder;
         this.downstream = downstream;
-        this.counters = counters;
-        SpoolStorage storage = worker.local(SpoolStorage.REQUESTS);
-        maxBytes = storage.maxFileBytes();
+        counters = exchange.counters();
+        isOptional = purpose != Purpose.REQUIRED;
+        SpoolStorage storage =
+                worker.local(purpose == Purpose.SPARE_ENDPOINT ? SpoolStorage.OPTIONAL : SpoolStorage.REQUESTS);
         spool = new BodySpool(
                 storage, worker.loop(), worker.allocator(), counters, /* isReplayable= */ true, this::spoolChanged);
-        if (isOptional) {
+        progressNanos = System.nanoTime();
+        if (purpose == Purpose.MEASURE) {
+            maxBytes = MAX_MEASURED_BYTES;
+            maxPauseNanos = MAX_MEASURED_PAUSE_NANOS;
             spool.keepInMemory(Integer.MAX_VALUE);
-            progressNanos = System.nanoTime();
         } else {
+            maxBytes = storage.maxFileBytes();
+            maxPauseNanos = exchange.workerListener().bodyTimeoutNanos() / 2;
             counters.add(BufferCounter.REQUESTS, 1);
         }
     }
@@ -102,7 +115,7 @@ final class BufferedRequest {
     boolean add(ByteBuf data) {
         if (isOptional) {
             progressNanos = System.nanoTime();
-            if (spool.length() + data.readableBytes() > MAX_OPTIONAL_BYTES) {
+            if (spool.length() + data.readableBytes() > maxBytes) {
                 spool.append(data);
                 cut();
                 return false;
@@ -148,7 +161,7 @@ final class BufferedRequest {
 
     /** Returns when an optional body is next tested for a pause. Time spent on the disk is no pause. */
     long pauseDeadlineNanos(long nowNanos) {
-        return (spool.isWriting() ? nowNanos : progressNanos) + MAX_PAUSE_NANOS;
+        return (spool.isWriting() ? nowNanos : progressNanos) + maxPauseNanos;
     }
 
     void cut() {

@@ -30,6 +30,7 @@ final class BufferedResponseBody {
     private static final byte[] CONTROL_NAME = ascii(CONTROL_HEADER);
     private static final byte[] NO = ascii("no");
     private static final byte[] EVENT_STREAM = ascii("text/event-stream");
+    private static final byte[] LIVE_IMAGES = ascii("multipart/x-mixed-replace");
     private static final byte[] GRPC = ascii("application/grpc");
 
     private final ProxyWorker worker;
@@ -57,7 +58,7 @@ final class BufferedResponseBody {
         this.downstream = downstream;
         counters = exchange.counters();
         spool = new BodySpool(
-                worker.local(SpoolStorage.RESPONSES),
+                worker.local(SpoolStorage.OPTIONAL),
                 worker.loop(),
                 worker.allocator(),
                 counters,
@@ -82,6 +83,7 @@ final class BufferedResponseBody {
         return head.status() == 101
                 || startsWith(head, controlHeader, NO)
                 || startsWith(head, type, EVENT_STREAM)
+                || startsWith(head, type, LIVE_IMAGES)
                 || startsWith(head, type, GRPC);
     }
 

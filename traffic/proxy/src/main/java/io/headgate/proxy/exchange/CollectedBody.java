@@ -9,6 +9,8 @@ import io.headgate.proxy.filter.NodeBudget;
 import io.headgate.proxy.filter.SharedResources;
 import io.headgate.proxy.filter.WorkerLocal;
 import io.headgate.proxy.io.TimerWheel;
+import io.headgate.proxy.memory.MemoryPressure;
+import io.headgate.proxy.memory.MemoryUse;
 import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
@@ -46,7 +48,7 @@ final class CollectedBody extends TimerWheel.Timer {
         /** Takes an eighth of the heap, which leaves room for the copies that handlers make. */
         static Budget of(SharedResources shared) {
             return new Budget(
-                    shared.budget("collected bodies"),
+                    shared.budget("collected bodies", MemoryUse.BODIES, MemoryPressure.FULL),
                     Math.clamp(shared.heapBytes() / 8, MIN_BUDGET_BYTES, MAX_BUDGET_BYTES));
         }
     }

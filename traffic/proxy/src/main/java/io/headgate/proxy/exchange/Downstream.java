@@ -78,6 +78,11 @@ public interface Downstream {
     /** Resumes delivery of the request body. */
     void resumeRequest();
 
+    /** Returns by how much the request body's receive window can grow in the node's own memory. */
+    default long windowGrowthBytes() {
+        return 0;
+    }
+
     /** Returns whether the client has closed or half-closed the connection while its exchange continues. */
     default boolean hasInputEnded() {
         return false;

@@ -286,6 +286,13 @@ public final class EndpointSelector {
         }
     }
 
+    /** Returns whether the endpoint of the current attempt is at one of its limits. */
+    boolean isEndpointFull() {
+        return state != null
+                && (state.isFull(requirePool().pool().plan().config().limits().requests())
+                        || upstream().isFull());
+    }
+
     /** Returns the connection pool for the current attempt. */
     public ConnectionPool upstream() {
         ConnectionPool chosen = upstream;

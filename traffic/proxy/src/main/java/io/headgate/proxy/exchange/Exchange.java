@@ -57,6 +57,7 @@ public final class Exchange {
     private final ProxyWorker worker;
     private final Downstream downstream;
     private final ExchangeRecord record;
+    private final ExchangeMemory memory = new ExchangeMemory();
 
     /** Replaced when a {@link DetachedFetch} takes it over. */
     private RequestForwarder forwarder;
@@ -82,6 +83,9 @@ public final class Exchange {
     private @Nullable TransformedBody transformed;
     /** Null unless the request has reached a split with persistence. */
     private @Nullable StickySplitSelector stickySplit;
+
+    /** Whether {@link #filterResponse} has discarded the response for lack of memory. */
+    private boolean isResponseRejected;
 
     private int status;
     private BodyFraming responseFraming = BodyFraming.NONE;
@@ -121,6 +125,16 @@ public final class Exchange {
     /** Whether a filter has held the request. */
     public boolean held() {
         return forwarder.held() && suspended() == null;
+    }
+
+    /** Returns whether other requests may be waiting for this one's place at an endpoint or under a limit. */
+    public boolean isAwaited() {
+        return forwarder.selector().isEndpointFull() || !worker.held().isEmpty();
+    }
+
+    /** Returns whether the raw chunks that the client has been given end before the size of the next. */
+    public boolean isBetweenChunks() {
+        return forwarder.isBetweenChunks();
     }
 
     public boolean tunnel() {
@@ -214,9 +228,15 @@ public final class Exchange {
         routing = request;
         routingFrom = client;
         Route found = Router.findOrReply(worker, workerListener, request, client, this);
-        if (found != null) {
-            routed(found, request, client);
+        if (found == null) {
+            return;
+        }
+        routed(found, request, client);
+        enter(found);
+        if (memory.admit(client.memory(), request, downstream.windowGrowthBytes())) {
             follow(found, workerListener, request, client);
+        } else {
+            reply(workerListener.listener().withErrorPage(ExchangeMemory.REJECTION));
         }
     }
 
@@ -244,7 +264,6 @@ public final class Exchange {
 
     private void follow(
             Route found, HttpWorkerListener workerListener, RequestHead request, DownstreamConnection client) {
-        enter(found);
         String poolName = poolOf(found, request, client);
         WorkerPool pool = poolName == null ? null : worker.findPool(poolName);
         if (poolName != null && pool == null) {
@@ -353,6 +372,7 @@ public final class Exchange {
 
     /** Receives a part of the request body or of a tunnel's data, and takes ownership of it. */
     public void requestData(ByteBuf data) {
+        memory.received(data.readableBytes());
         if (logEntry != null) {
             logEntry.addRequestBytes(data.readableBytes());
         }
@@ -369,6 +389,7 @@ public final class Exchange {
 
     /** Called when the request body, or the client's direction of a tunnel, is complete. */
     public void requestEnd(@Nullable Trailers trailers) {
+        memory.requestBodyEnded();
         if (trailers != null && route != null) {
             worker.identityHeaders().dropFrom(trailers);
             route.requestEdits().dropFrom(trailers);
@@ -403,13 +424,14 @@ public final class Exchange {
     /**
      * Cancels the exchange because the client has left or is being disconnected. The downstream gets no further calls.
      *
-     * @param abortReason the reason code for the access log
+     * @param cause the reason code for the access log
      * @param localStatus the status that the downstream sends itself, or 0 if the response is truncated or absent
      */
-    public void cancel(String abortReason, int localStatus) {
+    public void cancel(String cause, int localStatus) {
         if (!active()) {
             return;
         }
+        String abortReason = memory.isShed() ? ExchangeMemory.REASON : cause;
         if (localStatus > 0) {
             status = localStatus;
             ExchangeListener listener = listener();
@@ -582,6 +604,11 @@ public final class Exchange {
 
     /** Sends the local response, or follows the redirect, with which the response phase has ended. */
     void replaceResponse() {
+        if (isResponseRejected) {
+            isResponseRejected = false;
+            reply(ExchangeMemory.REJECTION);
+            return;
+        }
         ResponsePhase phase = worker.responsePhase();
         ResponseReplacement redirect = phase.redirect();
         if (redirect != null) {
@@ -631,8 +658,8 @@ public final class Exchange {
     }
 
     /**
-     * Runs the response phase, and returns the head for {@link #responseHead}. Returns null if a filter has discarded
-     * the response: the caller then releases the response's source and calls {@link #replaceResponse}.
+     * Runs the response phase, and returns the head for {@link #responseHead}. Returns null if a filter or a lack of
+     * memory has discarded the response: the caller then releases its source and calls {@link #replaceResponse}.
      *
      * @param bodyLength of the part of the body that came with the head
      * @param end whether this completes the response
@@ -643,6 +670,10 @@ public final class Exchange {
         ResponseHead head = request == null ? original : request.adjust(original);
         status = head.status();
         responseFraming = head.framing();
+        isResponseRejected = !end && responseFraming == BodyFraming.LENGTH && !memory.admits(head);
+        if (isResponseRejected) {
+            return null;
+        }
         if (request == null) {
             return head;
         }
@@ -651,9 +682,8 @@ public final class Exchange {
         if (listener == null) {
             return head;
         }
-        long length = end ? bodyLength : responseFraming == BodyFraming.LENGTH ? head.contentLength() : -1;
         ResponsePhase phase = nextResponsePhase();
-        phase.run(listener, head, length, fromEndpoint, responseEdits, request);
+        phase.run(listener, head, end ? bodyLength : -1, fromEndpoint, responseEdits, request);
         if (phase.redirect() != null || phase.local() != null) {
             return null;
         }
@@ -884,6 +914,7 @@ public final class Exchange {
     /** Frees the exchange's resources, and counts and logs it. The downstream may then start another. */
     private void finish(@Nullable String reason, long nowNanos) {
         forwarder.end();
+        memory.release();
         RouteStats counted = routeStats;
         if (counted != null && status > 0) {
             counted.finished(status, nowNanos - startNanos);

@@ -10,6 +10,8 @@ import io.headgate.proxy.filter.NodeBudget;
 import io.headgate.proxy.filter.RouteCounters;
 import io.headgate.proxy.filter.SharedResources;
 import io.headgate.proxy.filter.WorkerLocal;
+import io.headgate.proxy.memory.MemoryPressure;
+import io.headgate.proxy.memory.MemoryUse;
 import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.TraceContext;
 import io.headgate.proxy.upstream.AttemptFailure;
@@ -44,7 +46,7 @@ final class MirroredRequest extends SecondaryRequest {
             return new Usage(
                     shared.budget("mirrored requests"),
                     shared.scaled(MAX_REQUESTS),
-                    shared.budget("mirrored bytes"),
+                    shared.budget("mirrored bytes", MemoryUse.BODIES, MemoryPressure.NARROW),
                     shared.scaled(MAX_BUFFERED_BYTES));
         }
     }
@@ -83,7 +85,9 @@ final class MirroredRequest extends SecondaryRequest {
         isChunked = request.framing() == BodyFraming.CHUNKED;
         hasBody = isChunked || request.contentLength() > 0;
         usage = worker.local(USAGE);
-        if (request.contentLength() <= MAX_BODY_BYTES && usage.requests.tryAcquire(1, usage.maxRequests)) {
+        if (request.contentLength() <= MAX_BODY_BYTES
+                && !worker.memory().isAtLeast(MemoryPressure.NARROW)
+                && usage.requests.tryAcquire(1, usage.maxRequests)) {
             usage.bytes.acquire(this.head.length);
         } else {
             isFinished = true;

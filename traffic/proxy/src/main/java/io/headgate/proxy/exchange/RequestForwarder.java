@@ -115,8 +115,8 @@ public final class RequestForwarder extends TimerWheel.Timer
     private @Nullable Trailers trailers;
     /** Whether the request has a body, and its route buffers it. */
     private boolean buffersRequest;
-    /** Whether a body of unknown length has yet to be buffered, in case it is short. */
-    private boolean measuresBody;
+    /** Whether the body has yet to be buffered by default, as far as that is possible. */
+    private boolean prefersBuffering;
     /** Null unless the route buffers the body or the endpoint needs its length, and once it is no longer needed. */
     private @Nullable BufferedRequest bufferedRequest;
     /** Null unless HELD. */
@@ -148,6 +148,8 @@ public final class RequestForwarder extends TimerWheel.Timer
     private boolean isResponsePaused;
     /** Whether the route buffers responses and, once there is a head, whether this one is buffered. */
     private boolean buffersResponse;
+    /** Whether only the pool's protocol asks for that. */
+    private boolean isResponseBufferedByDefault;
     /** Null until the client of a buffered response first falls behind. */
     private @Nullable BufferedResponseBody bufferedResponse;
 
@@ -169,6 +171,10 @@ public final class RequestForwarder extends TimerWheel.Timer
     /** Returns whether only the end of the connection ends the body of the response that is arriving. */
     boolean isCloseDelimited() {
         return stream != null && stream.isCloseDelimited();
+    }
+
+    boolean isBetweenChunks() {
+        return stream != null && stream.isBetweenChunks() && (bufferedResponse == null || bufferedResponse.isEmpty());
     }
 
     boolean active() {
@@ -205,7 +211,7 @@ public final class RequestForwarder extends TimerWheel.Timer
 
     /** Returns whether a body that is complete now reaches the endpoint with its length. */
     boolean sendsLength() {
-        return buffersRequest || measuresBody;
+        return buffersRequest || prefersBuffering;
     }
 
     long headLatencyNanos() {
@@ -281,7 +287,7 @@ public final class RequestForwarder extends TimerWheel.Timer
                 && !(request.framing() == BodyFraming.LENGTH && request.contentLength() == 0);
         requestComplete = !requestHasBody;
         buffersRequest = false;
-        measuresBody = false;
+        prefersBuffering = false;
         buffersResponse = false;
         expectsContinue = request.expectContinue();
         expectsUpgrade = request.upgradeRequested();
@@ -344,8 +350,18 @@ public final class RequestForwarder extends TimerWheel.Timer
         }
         boolean wouldSendChunks =
                 requestChunked && !buffersRequest && pool.pool().protocol() == Pool.Protocol.HTTP1;
-        measuresBody = wouldSendChunks && route.measuresBodies() && !expectsUpgrade;
-        rawRequest = wouldSendChunks && !measuresBody && !isDeferred && !decodesBody && downstream.acceptsRawChunks();
+        // Each worker of a FastCGI or uwsgi application serves one request, so it must not wait for a slow client.
+        boolean isCgi = needsLength(pool.pool());
+        boolean isCgiBody = isCgi
+                && requestHasBody
+                && !requestChunked
+                && !buffersRequest
+                && BufferedRequest.fits(worker, request.contentLength());
+        prefersBuffering = (wouldSendChunks || isCgiBody) && route.mayBufferRequest() && !expectsUpgrade;
+        isResponseBufferedByDefault = isCgi && !buffersResponse && route.mayBufferResponse();
+        buffersResponse |= isResponseBufferedByDefault;
+        rawRequest =
+                wouldSendChunks && !prefersBuffering && !isDeferred && !decodesBody && downstream.acceptsRawChunks();
         ClientCertHeaders.add(out, pool.pool(), client, request);
         head.store(out, exchange.traceContext());
         if (bufferedRequest != null) {
@@ -806,8 +822,7 @@ public final class RequestForwarder extends TimerWheel.Timer
     private void startBuffering(long nowNanos) {
         state = State.BUFFERING;
         recordWait(TraceStep.Kind.BODY, "");
-        boolean isOptional = measuresBody && !needsLength(selector.requirePool().pool());
-        var body = new BufferedRequest(worker, this, downstream, exchange.counters(), isOptional);
+        var body = new BufferedRequest(worker, this, downstream, exchange, bufferingPurpose());
         bufferedRequest = body;
         boolean acceptsMore = pendingBody == null || pendingBody.isEmpty() || body.add(pendingBody.take());
         if (body.isClosed() || body.isCut()) {
@@ -818,7 +833,7 @@ public final class RequestForwarder extends TimerWheel.Timer
             return;
         }
         armPhase(
-                isOptional
+                body.isOptional()
                         ? body.pauseDeadlineNanos(nowNanos)
                         : nowNanos + exchange.workerListener().bodyTimeoutNanos());
         if (expectsContinue) {
@@ -829,11 +844,19 @@ public final class RequestForwarder extends TimerWheel.Timer
         }
     }
 
+    private BufferedRequest.Purpose bufferingPurpose() {
+        boolean isCgi = needsLength(selector.requirePool().pool());
+        if (!prefersBuffering || (isCgi && requestChunked)) {
+            return BufferedRequest.Purpose.REQUIRED;
+        }
+        return isCgi ? BufferedRequest.Purpose.SPARE_ENDPOINT : BufferedRequest.Purpose.MEASURE;
+    }
+
     private void finishBuffering(long nowNanos) {
         BufferedRequest body = Objects.requireNonNull(bufferedRequest);
         body.complete(trailers);
         // Over HTTP/1, only chunks can carry trailers.
-        boolean keepsChunks = body.isOptional() && trailers != null && trailers.headerCount() > 0;
+        boolean keepsChunks = requestChunked && body.isOptional() && trailers != null && trailers.headerCount() > 0;
         if ((requestChunked || expectsContinue) && !keepsChunks) {
             head.setBodyLength(body.length());
             requestChunked = false;
@@ -843,7 +866,7 @@ public final class RequestForwarder extends TimerWheel.Timer
 
     /** Forwards a request whose optional body has been cut. */
     void stopBuffering(long nowNanos) {
-        measuresBody = false;
+        prefersBuffering = false;
         dispatchAfterBuffering(nowNanos);
     }
 
@@ -1007,7 +1030,7 @@ public final class RequestForwarder extends TimerWheel.Timer
 
     private void decideResponseBuffering(ResponseHead response) {
         int control = BufferedResponseBody.controlHeader(response);
-        if (control >= 0) {
+        if (control >= 0 && !isResponseBufferedByDefault) {
             exchange.editResponseFirst(BufferedResponseBody.WITHOUT_CONTROL_HEADER);
         }
         buffersResponse = !BufferedResponseBody.mustStream(response, control);

@@ -137,6 +137,11 @@ final class SourcedResponse implements ResponseSink {
     }
 
     @Override
+    public int partBytes(int bytes) {
+        return worker.buffers().size(bytes);
+    }
+
+    @Override
     public ByteBufAllocator allocator() {
         return worker.allocator();
     }

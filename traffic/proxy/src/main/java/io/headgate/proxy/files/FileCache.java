@@ -69,7 +69,7 @@ final class FileCache {
         budget = shared.evictingBudget("file cache")
                 .open(
                         loop,
-                        () -> shared.scaled(FileLimits.CACHE_BYTES),
+                        () -> shared.cacheBytes(FileLimits.CACHE_BYTES),
                         () -> entries.firstEntry().getValue().startedNanos(),
                         () -> discard(entries.pollFirstEntry().getValue()));
     }

@@ -177,7 +177,7 @@ final class FileTransfer implements ResponseSource {
     }
 
     private void copyChunk(ResponseSink out, PageCache pageCache) {
-        int wanted = (int) Math.min(CHUNK_BYTES, partEnd - position);
+        int wanted = (int) Math.min(out.partBytes(CHUNK_BYTES), partEnd - position);
         ByteBuf chunk = out.allocator().directBuffer(wanted);
         int count = pageCache.readCached(chunk.nioBuffer(0, wanted), position);
         if (count == 0 || pageCache.isKnownToHaveChanged()) {
@@ -190,7 +190,7 @@ final class FileTransfer implements ResponseSource {
 
     private void readOnDiskThread(ResponseSink out) {
         long from = position;
-        int wanted = (int) Math.min(CHUNK_BYTES, partEnd - position);
+        int wanted = (int) Math.min(out.partBytes(CHUNK_BYTES), partEnd - position);
         ByteBufAllocator allocator = out.allocator();
         onDiskThread(() -> readChunk(file.file(), allocator, from, wanted), chunk -> sendChunk(out, chunk));
     }

@@ -36,6 +36,11 @@ public final class EvictingBudget {
         return new Account(loop, limit, oldestTime, evictOldest);
     }
 
+    /** Has the workers evict entries, after the limit has fallen. Any thread. */
+    void trim() {
+        accounts.forEach(Account::wake);
+    }
+
     /** One worker's entries. Confined to its event loop, except that other workers read the volatile fields. */
     public final class Account {
         private final Executor loop;

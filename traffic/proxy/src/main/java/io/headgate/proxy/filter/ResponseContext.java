@@ -44,6 +44,9 @@ public interface ResponseContext {
     /** Returns the length of the body: 0 if there is none, and -1 if it is not known yet. */
     long bodyLength();
 
+    /** Returns whether the whole body has arrived with the head. */
+    boolean isComplete();
+
     /**
      * Passes the body through {@code transformer}, which is owned from now on. The proxy corrects the framing. At most
      * once per response.

@@ -41,6 +41,9 @@ public interface ResponseSink {
     /** Returns whether the sink accepts more body data. If not, {@link ResponseSource#resume} follows when it does. */
     boolean writable();
 
+    /** Returns the size for the next part of the body: {@code bytes}, or less under memory pressure. */
+    int partBytes(int bytes);
+
     ByteBufAllocator allocator();
 
     /** Returns the request's event loop. Other threads may use it. */

@@ -6,6 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.headgate.http.HeadLimits;
 import io.headgate.http.RequestMethod;
 import io.headgate.http.ResponseHead;
+import io.headgate.proxy.memory.MemoryPressure;
+import io.headgate.proxy.memory.MemoryUse;
 import io.headgate.proxy.message.LocalResponse;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -40,7 +42,10 @@ public final class SharedBody {
     private record Worker(ScheduledExecutorService loop, NodeBudget budget, long maxBytes) {
         static final WorkerLocal<Worker> LOCAL = new WorkerLocal<>(
                 Worker.class,
-                (loop, shared) -> new Worker(loop, shared.budget("shared bodies"), shared.scaled(BUDGET_BYTES)),
+                (loop, shared) -> new Worker(
+                        loop,
+                        shared.budget("shared bodies", MemoryUse.BODIES, MemoryPressure.REJECT),
+                        shared.scaled(BUDGET_BYTES)),
                 _ -> {});
     }
 

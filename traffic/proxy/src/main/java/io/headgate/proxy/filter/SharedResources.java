@@ -1,5 +1,9 @@
 package io.headgate.proxy.filter;
 
+import io.headgate.proxy.memory.MemoryPressure;
+import io.headgate.proxy.memory.MemoryReading;
+import io.headgate.proxy.memory.MemoryUse;
+import io.headgate.proxy.memory.NodeMemory;
 import java.lang.ref.WeakReference;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,6 +26,7 @@ public final class SharedResources {
 
     private final Map<Key, WeakReference<Object>> objects = new ConcurrentHashMap<>();
     private final long heapBytes;
+    private final NodeMemory memory;
 
     /** The size of {@link #objects} after collected objects were last removed. Guarded by {@code this}. */
     private int prunedSize;
@@ -29,6 +34,22 @@ public final class SharedResources {
     /** @param heapBytes the maximum size of the heap */
     public SharedResources(long heapBytes) {
         this.heapBytes = heapBytes;
+        memory = new NodeMemory(heapBytes);
+    }
+
+    public NodeMemory memory() {
+        return memory;
+    }
+
+    /** Applies a measurement to the account, and has caches evict what they may no longer keep. One thread at a time. */
+    public void update(MemoryReading reading, long nowNanos) {
+        if (memory.update(reading, nowNanos)) {
+            for (WeakReference<Object> reference : objects.values()) {
+                if (reference.get() instanceof EvictingBudget cache) {
+                    cache.trim();
+                }
+            }
+        }
     }
 
     public long heapBytes() {
@@ -45,6 +66,11 @@ public final class SharedResources {
                 : base * Math.min(heapBytes / BASE_HEAP_BYTES, MAX_SCALE);
     }
 
+    /** Returns the {@link #scaled} budget of a cache, which shrinks under memory pressure. */
+    public long cacheBytes(long base) {
+        return memory.cacheBytes(scaled(base));
+    }
+
     /** Returns the object of this type and name, which the caller must retain. Locks only to create it. */
     public <T> T get(Class<T> type, String name, Supplier<T> create) {
         var key = new Key(type, name);
@@ -54,6 +80,11 @@ public final class SharedResources {
 
     public NodeBudget budget(String name) {
         return get(NodeBudget.class, name, NodeBudget::new);
+    }
+
+    /** Returns a budget of bytes that are also reserved from the account, but not up to {@code refusedFrom}. */
+    public NodeBudget budget(String name, MemoryUse use, MemoryPressure refusedFrom) {
+        return get(NodeBudget.class, name, () -> new NodeBudget(memory, use, refusedFrom));
     }
 
     public EvictingBudget evictingBudget(String name) {

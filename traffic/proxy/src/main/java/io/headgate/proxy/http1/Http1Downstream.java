@@ -12,8 +12,10 @@ import io.headgate.proxy.exchange.Exchange;
 import io.headgate.proxy.http2.Http2DownstreamConnection;
 import io.headgate.proxy.io.DepartedClientDetector;
 import io.headgate.proxy.io.HalfClose;
+import io.headgate.proxy.io.HttpChannelOptions;
 import io.headgate.proxy.io.TimerWheel;
 import io.headgate.proxy.io.TransferBuffers;
+import io.headgate.proxy.memory.MemoryPressure;
 import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.LocalResponse;
@@ -26,11 +28,9 @@ import io.headgate.proxy.worker.OpenRequestVisitor;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.FileRegion;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * cannot queue work.
  */
 public final class Http1Downstream extends ChannelInboundHandlerAdapter
-        implements Downstream, ChunkedCoding.Receiver, ProxyWorker.Drainable {
+        implements Downstream, ChunkedCoding.Receiver, ProxyWorker.Drainable, DepartedClientDetector.Client {
     /** The number of bytes copied for the first parse of a request head, whose length is unknown. Most heads fit. */
     private static final int INITIAL_PARSE_BYTES = 2048;
     /** Response bodies up to this size are copied behind the head: one buffer and one write are cheaper than two. */
@@ -65,6 +65,12 @@ public final class Http1Downstream extends ChannelInboundHandlerAdapter
     private static final long IDLE_RELEASE_NANOS = 1_000_000;
     /** The delay before a closing connection's write progress is first checked. Most have closed long before. */
     private static final long LAST_WRITE_NANOS = 2_000_000_000L;
+
+    /**
+     * The unread input that is tolerated under memory pressure. After a FIN, Netty delivers the socket's whole receive
+     * buffer although reading is paused.
+     */
+    private static final int MAX_PENDING_BYTES = 512 << 10;
 
     private enum State {
         HEAD,
@@ -157,6 +163,9 @@ public final class Http1Downstream extends ChannelInboundHandlerAdapter
 
     private long pendingWriteBytes;
 
+    /** The bytes of the next status line that {@link #probe} has already sent. */
+    private int probedHeadBytes;
+
     public Http1Downstream(ProxyWorker worker, HttpWorkerListener listener, DownstreamConnection client) {
         this.worker = worker;
         this.listener = listener;
@@ -201,6 +210,7 @@ public final class Http1Downstream extends ChannelInboundHandlerAdapter
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         if (context.channel().isWritable()) {
+            client.memory().setBacklog(0);
             if (state == State.BODY && !requestPaused) {
                 rearmForBody(System.nanoTime());
             } else if (state == State.BODY || state == State.WAITING || state == State.TUNNEL) {
@@ -215,6 +225,7 @@ public final class Http1Downstream extends ChannelInboundHandlerAdapter
             unflushed = false;
             // The flush may have made the channel writable again, in a nested event.
             if (!writable()) {
+                client.memory().setBacklog(TransferBuffers.backlogBytes(context.channel()));
                 watchWrites(System.nanoTime());
             }
         }
@@ -254,33 +265,51 @@ public final class Http1Downstream extends ChannelInboundHandlerAdapter
     }
 
     /**
-     * Handles the client's half-close once all of its input has been consumed. The client may still read the response.
-     * If its request is held, it counts as disconnected, even with unconsumed input.
+     * Handles the client's FIN once all of its input has been consumed. The client may still read the response. If its
+     * request is held or cannot be completed, it counts as disconnected, even with unconsumed input.
      */
     private void actOnInputEnd() {
-        if (!inputEnded || (pending != null && !isHeld())) {
+        if (!inputEnded) {
             return;
         }
-        switch (state) {
-            case TUNNEL -> {
-                inputEnded = false;
-                exchange().requestEnd(null);
-            }
-            case HEAD, LINGERING -> {
-                inputEnded = false;
-                closeAfterWrites();
-            }
-            case BODY -> close();
-            // A request that is being processed still gets its response.
-            case WAITING -> {
-                if (isHeld()) {
-                    close();
-                } else {
-                    DepartedClientDetector.watch(requireContext().channel());
-                }
-            }
-            case CLOSED -> {}
+        ByteBuf unread = pending;
+        boolean isRequestCut = state == State.BODY && (unread == null || bodyRemaining > unread.readableBytes());
+        if (isRequestCut || isHeld()) {
+            close();
+        } else if (state == State.BODY || state == State.WAITING) {
+            DepartedClientDetector.watch(requireContext().channel(), this);
+        } else if (unread == null && state == State.TUNNEL) {
+            inputEnded = false;
+            exchange().requestEnd(null);
+        } else if (unread == null && state != State.CLOSED) {
+            inputEnded = false;
+            closeAfterWrites();
         }
+    }
+
+    @Override
+    public boolean isAwaited() {
+        return exchange != null && exchange.isAwaited();
+    }
+
+    /** Every status line starts with the same bytes, and a chunk's size may start with zeros. */
+    @Override
+    public boolean probe() {
+        byte next;
+        if (state != State.WAITING && state != State.BODY) {
+            return false;
+        } else if (!responseStarted) {
+            next = ResponseHeadWriter.VERSION[probedHeadBytes++];
+        } else if (ending == Ending.CHUNKS
+                || (ending == Ending.RAW_CHUNKS && exchange().isBetweenChunks())) {
+            next = '0';
+        } else {
+            return false;
+        }
+        requireContext()
+                .writeAndFlush(worker.allocator().directBuffer(1).writeByte(next))
+                .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+        return true;
     }
 
     // -----------------------------------------------------------------------------------------------------------------
@@ -299,7 +328,9 @@ public final class Http1Downstream extends ChannelInboundHandlerAdapter
         }
         if (in.isReadable() && state != State.CLOSED) {
             pending = in;
-            if (in.readableBytes() >= listener.limits().headBytes()) {
+            if (in.readableBytes() > MAX_PENDING_BYTES && worker.memory().isAtLeast(MemoryPressure.REJECT)) {
+                client.memory().shed();
+            } else if (in.readableBytes() >= listener.limits().headBytes()) {
                 pauseRequest();
             }
         } else {
@@ -808,22 +839,17 @@ public final class Http1Downstream extends ChannelInboundHandlerAdapter
         }
         ChannelHandlerContext handlerContext = requireContext();
         if (ending == Ending.CLOSE) {
-            reset(handlerContext);
+            HttpChannelOptions.reset(handlerContext.channel());
         } else {
             handlerContext.close();
         }
     }
 
-    private static void reset(ChannelHandlerContext handlerContext) {
-        try {
-            handlerContext.channel().config().setOption(ChannelOption.SO_LINGER, 0);
-        } catch (ChannelException _) {
-            // The socket is already closed.
-        }
-        handlerContext.channel().unsafe().close(handlerContext.newPromise());
-    }
-
     private void write(ReferenceCounted data) {
+        if (probedHeadBytes > 0) {
+            ((ByteBuf) data).skipBytes(probedHeadBytes);
+            probedHeadBytes = 0;
+        }
         ChannelHandlerContext handlerContext = requireContext();
         handlerContext.write(data, handlerContext.voidPromise());
         unflushed = true;
@@ -839,7 +865,7 @@ public final class Http1Downstream extends ChannelInboundHandlerAdapter
 
     @Override
     public boolean writable() {
-        return TransferBuffers.OF_PROCESS.isWritable(requireContext().channel());
+        return worker.buffers().isWritable(requireContext().channel());
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.headgate.http.Trailers;
 import io.headgate.proxy.io.HalfClose;
 import io.headgate.proxy.io.HttpChannelOptions;
 import io.headgate.proxy.io.TimerWheel;
-import io.headgate.proxy.io.TransferBuffers;
 import io.headgate.proxy.upstream.AttemptFailure;
 import io.headgate.proxy.upstream.ConnectionSet;
 import io.headgate.proxy.upstream.ExclusiveConnection;
@@ -242,8 +241,7 @@ public final class Http1Upstream extends ChannelInboundHandlerAdapter
     public boolean writable() {
         // After the output has shut down, the upload is discarded instead of paused, because many clients send the
         // whole request before they read the response.
-        return outputEnded
-                || TransferBuffers.OF_PROCESS.isWritable(requireContext().channel());
+        return outputEnded || worker.buffers().isWritable(requireContext().channel());
     }
 
     @Override
@@ -632,6 +630,11 @@ public final class Http1Upstream extends ChannelInboundHandlerAdapter
     @Override
     public boolean isCloseDelimited() {
         return framing == BodyFraming.UNTIL_CLOSE;
+    }
+
+    @Override
+    public boolean isBetweenChunks() {
+        return framing == BodyFraming.CHUNKED && chunks != null && chunks.isBeforeSize();
     }
 
     private boolean endedByClose() {

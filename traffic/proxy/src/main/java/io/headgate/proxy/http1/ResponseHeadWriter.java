@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the HTTP/1 response head for a client, from an endpoint's response or a local one. */
 final class ResponseHeadWriter {
-    private static final byte[] VERSION = ascii("HTTP/1.1 ");
+    static final byte[] VERSION = ascii("HTTP/1.1 ");
     private static final byte[] CHUNKED = ascii("transfer-encoding: chunked\r\n");
     private static final byte[] KEEP_ALIVE = ascii("connection: keep-alive\r\n");
     private static final byte[] CLOSE = ascii("connection: close\r\n");

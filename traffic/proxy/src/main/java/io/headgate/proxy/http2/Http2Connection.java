@@ -71,6 +71,9 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
         /** Called after a stream has closed. */
         void streamClosed();
 
+        /** Called when the data that waits for flow control or for the socket has grown or shrunk by {@code bytes}. */
+        default void queued(int bytes) {}
+
         /** Called when the channel becomes writable or unwritable. */
         void writabilityChanged(boolean writable);
 
@@ -223,7 +226,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
     }
 
     boolean writable() {
-        return TransferBuffers.OF_PROCESS.isWritable(requireContext().channel());
+        return worker.buffers().isWritable(requireContext().channel());
     }
 
     /** Returns whether either side has closed the connection. */
@@ -878,13 +881,21 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /** Refills a stream's window once half of it is used. Under memory pressure, that window is narrower. */
     private void creditStream(Http2Stream stream) {
-        if (stream.withheld >= streamWindow / 2 && !stream.remoteEnded && !stream.closed && !isClosed) {
-            frame(Http2Constants.WINDOW_UPDATE, 0, stream.id, 4).writeInt(stream.withheld);
-            stream.receiveWindow += stream.withheld;
-            stream.withheld = 0;
+        int window = size(streamWindow);
+        int given = stream.withheld - (streamWindow - window);
+        if (given >= window / 2 && !stream.remoteEnded && !stream.closed && !isClosed) {
+            frame(Http2Constants.WINDOW_UPDATE, 0, stream.id, 4).writeInt(given);
+            stream.receiveWindow += given;
+            stream.withheld -= given;
             flushSoon();
         }
+    }
+
+    /** See {@link TransferBuffers#size(int)}. */
+    int size(int bytes) {
+        return worker.buffers().size(bytes);
     }
 
     // -----------------------------------------------------------------------------------------------------------------
@@ -946,6 +957,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
         }
         queue.addLast(data);
         stream.unsentBytes += count;
+        role.queued(count);
         enqueue(stream);
         drainSendQueue();
     }
@@ -1021,6 +1033,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
             return;
         }
         stream.unsentBytes -= count;
+        role.queued(-count);
         boolean last = stream.unsentBytes == 0 && stream.endQueued && stream.queuedTrailers == null;
         writeData(stream, data, count, last);
         if (!data.isReadable()) {
@@ -1236,6 +1249,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
             stream.unsent = null;
             queue.forEach(ByteBuf::release);
         }
+        role.queued(-stream.unsentBytes);
         stream.unsentBytes = 0;
         if (stream.inSendQueue) {
             sendQueue.remove(stream);

@@ -7,6 +7,7 @@ import io.headgate.http.RequestHead;
 import io.headgate.http.Trailers;
 import io.headgate.proxy.exchange.Downstream;
 import io.headgate.proxy.io.TimerWheel;
+import io.headgate.proxy.io.TransferBuffers;
 import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.stats.ConnectionActivity;
 import io.headgate.proxy.upstream.TiedTraffic;
@@ -186,7 +187,7 @@ public final class Http2DownstreamConnection implements Http2Connection.Role, Pr
     @Override
     public void headers(int streamId, @Nullable Http2Stream stream, byte[] block, int from, int to, boolean end) {
         blockOpen = false;
-        if (stalled && connection.channel().bytesBeforeWritable() > MAX_BACKLOG_BYTES) {
+        if (stalled && connection.channel().bytesBeforeWritable() > connection.size(MAX_BACKLOG_BYTES)) {
             connection.channel().config().setAutoRead(false);
         }
         Http2HeadTranslator translator = worker.http2Translator();
@@ -322,8 +323,14 @@ public final class Http2DownstreamConnection implements Http2Connection.Role, Pr
     }
 
     @Override
+    public void queued(int bytes) {
+        client.memory().addQueued(bytes);
+    }
+
+    @Override
     public void writabilityChanged(boolean writable) {
         stalled = !writable;
+        client.memory().setBacklog(TransferBuffers.backlogBytes(connection.channel()));
         if (writable) {
             writeTimer.stop();
             connection.channel().config().setAutoRead(true);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * allow and queues the rest here.
  */
 abstract class Http2Stream extends TimerWheel.Timer {
-    /** The number of queued bytes at which the stream becomes unwritable. */
+    /** The number of queued bytes at which the stream becomes unwritable, without memory pressure. */
     static final int HIGH_WATERMARK_BYTES = 64 * 1024;
 
     final Http2Connection connection;
@@ -82,13 +82,13 @@ abstract class Http2Stream extends TimerWheel.Timer {
     /** Returns whether the stream accepts more data. If not, {@link #writableAgain} follows when it does. */
     final boolean checkWritable() {
         // Stays set until the notification, even across repeated checks, because the owner waits for that call.
-        full |= unsentBytes >= HIGH_WATERMARK_BYTES || !connection.writable();
+        full |= unsentBytes >= connection.size(HIGH_WATERMARK_BYTES) || !connection.writable();
         return !full;
     }
 
     /** Calls {@link #writableAgain} once, when the queue has fallen below half of the high watermark. */
     final void notifyIfWritable() {
-        if (full && !closed && unsentBytes < HIGH_WATERMARK_BYTES / 2) {
+        if (full && !closed && unsentBytes < connection.size(HIGH_WATERMARK_BYTES) / 2) {
             full = false;
             writableAgain();
         }

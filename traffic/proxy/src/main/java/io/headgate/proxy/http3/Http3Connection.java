@@ -304,6 +304,7 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
     /** Counts bytes that have been read but not decoded; a negative number returns them. */
     void countUndecoded(long bytes) {
         undecodedBytes += bytes;
+        transport.memory().addQueued(bytes);
         if (bytes > 0 && undecodedBytes > maxUndecodedBytes) {
             fail(Http3ErrorCode.H3_EXCESSIVE_LOAD);
         }
@@ -445,6 +446,11 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
     public void disconnect() {
         isDisconnected = true;
         close(Http3ErrorCode.H3_NO_ERROR);
+    }
+
+    @Override
+    public void shed() {
+        close(streams.isEmpty() ? Http3ErrorCode.H3_NO_ERROR : Http3ErrorCode.H3_EXCESSIVE_LOAD);
     }
 
     private void close(Http3ErrorCode code) {

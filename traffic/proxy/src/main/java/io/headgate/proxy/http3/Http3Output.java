@@ -4,7 +4,6 @@ import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.quic.QuicConnection;
 import io.headgate.proxy.quic.VarInts;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
@@ -62,7 +61,7 @@ final class Http3Output {
     }
 
     boolean isWritable() {
-        return queuedBytes < MAX_QUEUED_BYTES;
+        return queuedBytes < transport.worker().buffers().size(MAX_QUEUED_BYTES);
     }
 
     boolean isEmpty() {
@@ -94,8 +93,9 @@ final class Http3Output {
         }
     }
 
+    /** Ends with an empty DATA frame, because quiche 0.30.1 can lose a FIN that has no data (its issue 2800). */
     void end() {
-        write(Unpooled.EMPTY_BUFFER, /* end= */ true);
+        write(buffer(0).writeByte(DATA).writeByte(0), /* end= */ true);
     }
 
     private static int copied(int length) {
@@ -137,10 +137,12 @@ final class Http3Output {
         int left = data.readableBytes();
         waiting.add(data);
         queuedBytes += left;
+        transport.memory().addQueued(left);
         listener.queued();
         written.addListener(result -> {
             waiting.remove();
             queuedBytes -= left;
+            transport.memory().addQueued(-left);
             dequeuedBytes += length;
             listener.dequeued();
             completed(result.isSuccess(), end);

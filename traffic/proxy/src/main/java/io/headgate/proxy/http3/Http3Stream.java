@@ -347,6 +347,11 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Downstre
         }
     }
 
+    @Override
+    public long windowGrowthBytes() {
+        return parent.transport.windowGrowthBytes();
+    }
+
     private void read() {
         if (!isClosed && !isPaused) {
             parent.transport.sendSoon();

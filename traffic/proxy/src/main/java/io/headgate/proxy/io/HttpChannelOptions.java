@@ -1,6 +1,7 @@
 package io.headgate.proxy.io;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.AttributeKey;
@@ -11,11 +12,11 @@ public final class HttpChannelOptions {
 
     private HttpChannelOptions() {}
 
-    public static void apply(Channel channel) {
+    public static void apply(Channel channel, TransferBuffers buffers) {
         channel.config().setOption(ChannelOption.TCP_NODELAY, true);
         channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
         channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
-        TransferBuffers.OF_PROCESS.apply(channel);
+        buffers.apply(channel);
     }
 
     /**
@@ -29,6 +30,16 @@ public final class HttpChannelOptions {
         if (channel instanceof SocketChannel) {
             channel.attr(DEFERS_END).set(true);
         }
+    }
+
+    /** Closes a connection with a TCP reset, and without a TLS close_notify. */
+    public static void reset(Channel channel) {
+        try {
+            channel.config().setOption(ChannelOption.SO_LINGER, 0);
+        } catch (ChannelException _) {
+            // The socket is already closed.
+        }
+        channel.unsafe().close(channel.newPromise());
     }
 
     static boolean defersEndOfInput(Channel channel) {

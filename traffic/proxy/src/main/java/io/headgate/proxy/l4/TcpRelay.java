@@ -8,6 +8,8 @@ import io.headgate.preamble.ProxyProtocolHeader;
 import io.headgate.proxy.io.TcpKeepAlive;
 import io.headgate.proxy.io.TcpSyscalls;
 import io.headgate.proxy.io.TimerWheel;
+import io.headgate.proxy.io.TransferBuffers;
+import io.headgate.proxy.memory.ConnectionMemory;
 import io.headgate.proxy.resolve.AddressSelector;
 import io.headgate.proxy.resolve.AddressSelector.AddressState;
 import io.headgate.proxy.route.PoolShares;
@@ -61,6 +63,9 @@ public final class TcpRelay extends TimerWheel.Timer
     /** The relay yields to the loop's other connections after moving this many bytes in a row. */
     private static final int BYTES_PER_ITERATION = 1 << 20;
 
+    /** A read of this size belongs to a transfer that could fill the kernel's send queue. */
+    private static final int BULK_BYTES = 1024;
+
     /** The maximum number of connect attempts for one client, subject to the pool's retry budget. */
     private static final int MAX_ATTEMPTS = 5;
 
@@ -85,6 +90,7 @@ public final class TcpRelay extends TimerWheel.Timer
     private final TcpWorkerListener listener;
     private final TcpSyscalls libc;
     private final TcpSocket client;
+    private final ConnectionMemory memory;
     private State state = State.CONNECTING;
     /** The client's address: the peer's, or the source in a trusted peer's PROXY header. */
     private InetSocketAddress source;
@@ -137,11 +143,20 @@ public final class TcpRelay extends TimerWheel.Timer
         this.listener = listener;
         this.libc = libc;
         source = peer;
+        memory = worker.memory().open(listener.kind(), this::shed);
         client = TcpSocket.accepted(descriptor, libc, this);
     }
 
     TcpWorkerListener listener() {
         return listener;
+    }
+
+    ConnectionMemory memory() {
+        return memory;
+    }
+
+    TransferBuffers buffers() {
+        return worker.buffers();
     }
 
     void start(long nowNanos) {
@@ -301,6 +316,7 @@ public final class TcpRelay extends TimerWheel.Timer
             return;
         }
         pool = found;
+        memory.requestStarted();
         keyHash = found.pool().plan().config().policy() instanceof BalancingPolicy.Maglev
                 ? DownstreamConnection.hashOf(
                         source.getAddress().getAddress(), found.pool().sourceKey())
@@ -675,6 +691,9 @@ public final class TcpRelay extends TimerWheel.Timer
                 move(to, from);
                 return;
             }
+            if (length >= BULK_BYTES) {
+                to.limitUnsent();
+            }
             moved += length;
             count(from, length);
         }
@@ -803,12 +822,22 @@ public final class TcpRelay extends TimerWheel.Timer
             connect(requirePool(), nowNanos);
             return;
         }
-        for (TcpSocket socket : List.of(client, requireEndpoint())) {
-            if (socket.isOpen()) {
-                socket.reset();
-            }
-        }
+        resetSockets();
         disconnectWith(DisconnectReason.WRITER_CHANGED);
+    }
+
+    private void shed() {
+        resetSockets();
+        disconnectWith(DisconnectReason.MEMORY);
+    }
+
+    private void resetSockets() {
+        if (client.isOpen()) {
+            client.reset();
+        }
+        if (endpoint != null && endpoint.isOpen()) {
+            endpoint.reset();
+        }
     }
 
     /** Disconnects the client and counts the reason. */
@@ -825,6 +854,7 @@ public final class TcpRelay extends TimerWheel.Timer
         client.close();
         releaseEndpoint(EndpointOutcome.CANCELLED, System.nanoTime());
         worker.wheel().remove(this);
+        memory.release();
         listener.closed(this);
         worker.closed(this);
     }

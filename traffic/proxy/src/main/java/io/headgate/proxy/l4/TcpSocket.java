@@ -69,6 +69,7 @@ final class TcpSocket implements EpollIoHandle {
     // linux/tcp.h: getsockopt(TCP_INFO) and field offsets in struct tcp_info.
     private static final int IPPROTO_TCP = 6;
     private static final int TCP_INFO = 11;
+    private static final int TCP_NOTSENT_LOWAT = 25;
     private static final int UNACKNOWLEDGED_AT = 24;
     private static final int LAST_ACK_MILLIS_AT = 56;
     private static final int NOT_SENT_AT = 144;
@@ -114,6 +115,13 @@ final class TcpSocket implements EpollIoHandle {
     private int writes;
     // Data that the kernel has not accepted yet. At most one of the two is set.
     private @Nullable ByteBuf unsent;
+
+    /** The relay's reservation for the unsent data. */
+    private int reservedBytes;
+
+    /** The socket's {@code TCP_NOTSENT_LOWAT}; 0 is the system's default. */
+    private int maxUnsentBytes;
+
     private @Nullable SplicePipe unsentSpliced;
 
     private TcpSocket(int descriptor, TcpSyscalls libc, TcpRelay relay) {
@@ -220,6 +228,19 @@ final class TcpSocket implements EpollIoHandle {
         }
     }
 
+    /** Adapts the kernel's send queue to the memory pressure. Short connections need not pay for the system call. */
+    void limitUnsent() {
+        int wanted = relay.buffers().maxUnsentBytes();
+        if (wanted != maxUnsentBytes && !isUnix) {
+            maxUnsentBytes = wanted;
+            try {
+                options().setIntOpt(IPPROTO_TCP, TCP_NOTSENT_LOWAT, wanted);
+            } catch (IOException _) {
+                // The connection has already failed; the next write reports that.
+            }
+        }
+    }
+
     /** Returns whether an earlier write has left unsent data. */
     boolean blocked() {
         return unsent != null || unsentSpliced != null;
@@ -270,7 +291,12 @@ final class TcpSocket implements EpollIoHandle {
      * @return as {@link #receive}, or {@link #NO_DATA_YET}
      */
     int read(ByteBuf buffer) {
-        return tls == null ? receive(buffer.memoryAddress(), buffer.capacity()) : tls.read(buffer);
+        return tls == null ? receive(buffer.memoryAddress(), readBytes(buffer.capacity())) : tls.read(buffer);
+    }
+
+    /** Returns the size of the next read, which is {@code bytes} without memory pressure. */
+    int readBytes(int bytes) {
+        return relay.buffers().size(bytes);
     }
 
     /** Ends the input although the peer may not have sent FIN. */
@@ -340,6 +366,7 @@ final class TcpSocket implements EpollIoHandle {
         }
         shouldSplice = moved >= SPLICE_THRESHOLD_BYTES;
         to.unsentSpliced = pipe;
+        to.reserve(moved);
         return to.writeUnsent() ? moved : BROKEN;
     }
 
@@ -359,6 +386,7 @@ final class TcpSocket implements EpollIoHandle {
             int sent = send(buffer.memoryAddress(), length, isLast);
             if (sent < length) {
                 unsent = allocator.directBuffer(length - sent).writeBytes(buffer, sent, length - sent);
+                reserve(unsent.capacity());
             } else if (isLast) {
                 endOutput();
             }
@@ -384,6 +412,7 @@ final class TcpSocket implements EpollIoHandle {
         }
         if (bytes.isReadable()) {
             unsent = (unsent == null ? allocator.directBuffer(bytes.readableBytes()) : unsent).writeBytes(bytes);
+            reserve(unsent.capacity());
         }
         return true;
     }
@@ -550,7 +579,13 @@ final class TcpSocket implements EpollIoHandle {
         }
     }
 
+    private void reserve(int bytes) {
+        relay.memory().addQueued(bytes - reservedBytes);
+        reservedBytes = bytes;
+    }
+
     private void dropUnsent() {
+        reserve(0);
         if (unsent != null) {
             unsent.release();
             unsent = null;

@@ -6,6 +6,7 @@ import io.headgate.proxy.filter.EvictingBudget;
 import io.headgate.proxy.filter.NodeBudget;
 import io.headgate.proxy.io.TcpSyscalls;
 import io.headgate.proxy.io.TimerWheel;
+import io.headgate.proxy.memory.ConnectionMemory;
 import io.headgate.proxy.message.ClientAccess;
 import io.headgate.proxy.route.PoolShares;
 import io.headgate.proxy.route.TcpListener;
@@ -82,10 +83,15 @@ public final class TcpWorkerListener extends TimerWheel.Timer {
             stats.disconnected(DisconnectReason.ACCESS_DENIED);
             return false;
         }
-        boolean admitted =
-                worker.descriptors().admits(descriptor) && connections.tryAcquire(1, listener.maxConnections());
+        boolean admitted = worker.descriptors().admits(descriptor)
+                && worker.memory().admits(kind())
+                && connections.tryAcquire(1, listener.maxConnections());
         stats.refused += admitted ? 0 : 1;
         return admitted;
+    }
+
+    ConnectionMemory.Kind kind() {
+        return listener.tls() == null ? ConnectionMemory.Kind.TCP : ConnectionMemory.Kind.TCP_WITH_TLS;
     }
 
     boolean allows(InetAddress client) {

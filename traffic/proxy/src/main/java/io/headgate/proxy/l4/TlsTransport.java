@@ -94,7 +94,7 @@ final class TlsTransport {
     int read(ByteBuf data) {
         stream.restoreInput(records.clear());
         int room = data.capacity() - TlsStream.MAX_RECORD_BYTES - records.readableBytes();
-        int received = isBroken ? TcpSocket.BROKEN : receive(room);
+        int received = isBroken ? TcpSocket.BROKEN : receive(socket.readBytes(room));
         data.clear();
         try {
             if (records.isReadable()) {

@@ -6,6 +6,8 @@ import io.headgate.balance.TriedEndpoints;
 import io.headgate.handover.InheritedSockets;
 import io.headgate.proxy.filter.EvictingBudget;
 import io.headgate.proxy.io.TimerWheel;
+import io.headgate.proxy.memory.ConnectionMemory;
+import io.headgate.proxy.memory.MemoryUse;
 import io.headgate.proxy.message.ClientAccess;
 import io.headgate.proxy.resolve.AddressSelector.AddressState;
 import io.headgate.proxy.route.PoolShares;
@@ -245,6 +247,10 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
             dropped(rejection == DisconnectReason.NO_WRITER ? DropReason.NO_WRITER : DropReason.WRITER_ELSEWHERE, 1);
             return null;
         }
+        if (!worker.memory().admits(ConnectionMemory.Kind.UDP)) {
+            dropped(DropReason.MEMORY, 1);
+            return null;
+        }
         RelayPermit permit = pool.acquireRelay(keyHash(client, pool), tried, nowNanos);
         if (permit == null) {
             pool.publishEvents();
@@ -274,6 +280,7 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
             worker.wheel().arm(this, lastActivityNanos + listener.idle().toNanos());
         }
         sessions.add(client, session, lastActivityNanos);
+        worker.memory().add(MemoryUse.CONNECTIONS, ConnectionMemory.Kind.UDP.bytes());
         budget.added(1);
     }
 
@@ -341,6 +348,7 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
             sessions.remove(session.client());
             session.end(outcome, System.nanoTime());
             stats.open--;
+            worker.memory().add(MemoryUse.CONNECTIONS, -ConnectionMemory.Kind.UDP.bytes());
             budget.removed(1);
         }
     }

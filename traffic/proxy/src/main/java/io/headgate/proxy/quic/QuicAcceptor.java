@@ -2,6 +2,7 @@ package io.headgate.proxy.quic;
 
 import io.headgate.proxy.filter.NodeBudget;
 import io.headgate.proxy.io.TimerWheel;
+import io.headgate.proxy.memory.ConnectionMemory;
 import io.headgate.proxy.stats.TlsRejection;
 import io.headgate.proxy.tls.QuicHandshake;
 import io.headgate.proxy.tls.ServerTls;
@@ -122,7 +123,7 @@ final class QuicAcceptor {
             return;
         }
         var attempt = new Attempt(listener, header, from, local, route, isValidated ? null : unvalidated);
-        if (listener.admitConnection()) {
+        if (worker.memory().admits(ConnectionMemory.Kind.QUIC) && listener.admitConnection()) {
             listener.stats().http3Connections++;
             attempts.put(attempt.key, attempt);
             worker.wheel().arm(attempt, System.nanoTime() + listener.headTimeoutNanos());

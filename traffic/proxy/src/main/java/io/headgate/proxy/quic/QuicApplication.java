@@ -21,4 +21,7 @@ public interface QuicApplication {
     void drain();
 
     void closed();
+
+    /** Closes the connection for lack of memory. */
+    void shed();
 }

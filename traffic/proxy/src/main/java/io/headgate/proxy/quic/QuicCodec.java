@@ -1,5 +1,7 @@
 package io.headgate.proxy.quic;
 
+import io.headgate.proxy.memory.MemoryPressure;
+import io.headgate.proxy.memory.NodeMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.AbstractChannel;
@@ -18,6 +20,8 @@ import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicConnectionIdGenerator;
 import io.netty.handler.codec.quic.QuicServerCodecBuilder;
 import io.netty.handler.codec.quic.QuicTokenHandler;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
@@ -34,7 +38,15 @@ final class QuicCodec extends AbstractChannel {
     private static final int MAX_PACKET_BYTES = 1232;
 
     /** The initial window, as in HTTP/2. quiche enlarges it for a client whose data is consumed quickly. */
-    private static final int STREAM_WINDOW_BYTES = 64 << 10;
+    static final int STREAM_WINDOW_BYTES = 64 << 10;
+
+    /** A window grows to at most this fraction of the node's memory, so that about a thousand uploads fit. */
+    private static final int WINDOW_DIVISOR = 2048;
+
+    /** The bounds of that maximum. Each MiB allows up to 20 MB/s at a round trip of 50 ms. */
+    private static final int MIN_GROWN_WINDOW_BYTES = 256 << 10;
+
+    private static final int MAX_GROWN_WINDOW_BYTES = 8 << 20;
 
     /**
      * quiche renews this window only when half of it has been read, and request heads need it too. So paused uploads
@@ -65,6 +77,9 @@ final class QuicCodec extends AbstractChannel {
     private final Settings settings;
     private final ChannelConfig config = new DefaultChannelConfig(this);
     private final ChannelHandler codec;
+
+    /** Valid until the codec closes. */
+    private final MemorySegment maxStreamWindow;
 
     /** The connection whose first packet the codec is reading. */
     private @Nullable Opening opening;
@@ -100,8 +115,16 @@ final class QuicCodec extends AbstractChannel {
                     }
                 })
                 .build();
+        maxStreamWindow = QuicheAccess.maxStreamWindow(codec);
         endpoint.worker().loop().register(this);
         pipeline().addLast(new Output(), codec);
+    }
+
+    /** Returns the largest stream window for a connection that opens now. quiche cannot change it later. */
+    static int maxStreamWindowBytes(NodeMemory memory) {
+        return memory.isAtLeast(MemoryPressure.NARROW)
+                ? STREAM_WINDOW_BYTES
+                : Math.clamp(memory.sizeBytes() / WINDOW_DIVISOR, MIN_GROWN_WINDOW_BYTES, MAX_GROWN_WINDOW_BYTES);
     }
 
     InetSocketAddress local() {
@@ -125,6 +148,7 @@ final class QuicCodec extends AbstractChannel {
     void open(QuicConnection connection, byte[] id, InetSocketAddress from, ByteBuf packet) {
         connections++;
         QuicheAccess.setResetToken(codec, endpoint.ids().resetToken(ByteBuffer.wrap(id)));
+        maxStreamWindow.set(ValueLayout.JAVA_LONG, 0, connection.maxStreamWindowBytes());
         opening = new Opening(connection, id);
         try {
             read(from, packet);

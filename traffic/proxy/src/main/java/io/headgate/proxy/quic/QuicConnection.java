@@ -2,6 +2,7 @@ package io.headgate.proxy.quic;
 
 import io.headgate.proxy.io.SocketRoundTrip;
 import io.headgate.proxy.io.TimerWheel;
+import io.headgate.proxy.memory.ConnectionMemory;
 import io.headgate.proxy.tls.QuicHandshake;
 import io.headgate.proxy.worker.HttpWorkerListener;
 import io.headgate.proxy.worker.ProxyWorker;
@@ -38,6 +39,8 @@ public final class QuicConnection {
     private final QuicCodec codec;
     private final ConnectionPaths paths;
     private final Handshaking handshaking = new Handshaking();
+    private final ConnectionMemory memory;
+    private final int maxStreamWindowBytes;
 
     /** Null until the codec has read the first packet. */
     private @Nullable QuicChannel channel;
@@ -66,6 +69,8 @@ public final class QuicConnection {
         this.handshake = handshake;
         this.codec = codec;
         worker = endpoint.worker();
+        memory = worker.memory().open(ConnectionMemory.Kind.QUIC, this::shed);
+        maxStreamWindowBytes = QuicCodec.maxStreamWindowBytes(memory.account());
         paths = new ConnectionPaths(ConnectionIds.connectionOf(route), attempt.client);
     }
 
@@ -98,6 +103,7 @@ public final class QuicConnection {
 
     void attach(QuicChannel created) {
         channel = created;
+        created.attr(ConnectionMemory.OF_CHANNEL).set(memory);
         created.attr(SocketRoundTrip.SOURCE).set(this::roundTripMicros);
         created.pipeline().addLast(new Events());
         created.closeFuture().addListener(_ -> closed());
@@ -105,6 +111,19 @@ public final class QuicConnection {
 
     public ProxyWorker worker() {
         return worker;
+    }
+
+    public ConnectionMemory memory() {
+        return memory;
+    }
+
+    int maxStreamWindowBytes() {
+        return maxStreamWindowBytes;
+    }
+
+    /** Returns by how much quiche may enlarge the receive window of a stream. */
+    public int windowGrowthBytes() {
+        return maxStreamWindowBytes - QuicCodec.STREAM_WINDOW_BYTES;
     }
 
     public HttpWorkerListener listener() {
@@ -194,6 +213,14 @@ public final class QuicConnection {
         }
     }
 
+    private void shed() {
+        if (application == null) {
+            handshaking.disconnect();
+        } else {
+            application.shed();
+        }
+    }
+
     void drain() {
         if (application != null) {
             application.drain();
@@ -242,6 +269,7 @@ public final class QuicConnection {
             return;
         }
         isClosed = true;
+        memory.release();
         endpoint.closed(route);
         codec.connectionClosed();
         attempt.ended();

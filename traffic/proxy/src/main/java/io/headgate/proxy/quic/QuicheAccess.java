@@ -1,9 +1,11 @@
 package io.headgate.proxy.quic;
 
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.invoke.MethodType.methodType;
 
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.codec.quic.QuicChannel;
+import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -27,6 +29,14 @@ final class QuicheAccess {
     private static final MethodHandle RECIPIENT;
     private static final MethodHandle IS_INPUT_FINISHED;
     private static final MethodHandle SET_RESET_TOKEN;
+    private static final MethodHandle CONFIG_ADDRESS;
+
+    // quiche's defaults of max_connection_window and max_stream_window, which are neighbours in its Config.
+    private static final long DEFAULT_CONNECTION_WINDOW = 24 << 20;
+    private static final long DEFAULT_STREAM_WINDOW = 16 << 20;
+
+    /** More than the size of that struct. */
+    private static final int MAX_CONFIG_BYTES = 1024;
 
     static {
         try {
@@ -52,6 +62,7 @@ final class QuicheAccess {
             MethodHandle address = MethodHandles.filterReturnValue(
                     MethodHandles.privateLookupIn(codec, lookup).findGetter(codec, "config", config),
                     lookup.findVirtual(config, "nativeAddress", methodType(long.class)));
+            CONFIG_ADDRESS = address.asType(methodType(long.class, ChannelHandler.class));
             MethodHandle set = lookup.findStatic(
                     find(lookup, "Quiche"),
                     "quiche_config_set_stateless_reset_token",
@@ -164,5 +175,28 @@ final class QuicheAccess {
         } catch (Throwable e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /**
+     * Returns the maximum stream window in the native configuration of a new codec, which applies to its next
+     * connections. Netty does not bind {@code quiche_config_set_max_stream_window}, and the library does not export it.
+     * Rust does not fix the order of fields, so this one is recognised by its own and its neighbour's default.
+     */
+    @SuppressWarnings("restricted") // the launchers enable native access
+    static MemorySegment maxStreamWindow(ChannelHandler codec) {
+        MemorySegment config;
+        try {
+            config = MemorySegment.ofAddress((long) CONFIG_ADDRESS.invokeExact(codec))
+                    .reinterpret(MAX_CONFIG_BYTES);
+        } catch (Throwable e) {
+            throw new IllegalStateException(e);
+        }
+        for (int at = Long.BYTES; at < MAX_CONFIG_BYTES; at += Long.BYTES) {
+            if (config.get(JAVA_LONG, at - Long.BYTES) == DEFAULT_CONNECTION_WINDOW
+                    && config.get(JAVA_LONG, at) == DEFAULT_STREAM_WINDOW) {
+                return config.asSlice(at, JAVA_LONG);
+            }
+        }
+        throw new LinkageError("this version of quiche is not supported: it has no known max_stream_window");
     }
 }

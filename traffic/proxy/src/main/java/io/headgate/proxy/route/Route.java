@@ -157,25 +157,33 @@ public final class Route {
      * @param tunnelTimeout how long an upgraded connection may be without traffic in either direction
      * @param tie the data store that its requests follow; null for none
      * @param tracing null if neither the route nor its host has settings of its own
-     * @param measuresBodies whether a short body of unknown length is buffered, to send an HTTP/1 endpoint its length
+     * @param mayBufferRequest whether a body is buffered where that is the default: a short one of unknown length for
+     *     an HTTP/1 endpoint, and any for FastCGI and uwsgi
+     * @param mayBufferResponse whether the responses of FastCGI and uwsgi endpoints are buffered
      */
     public record Options(
             boolean internal,
             Duration tunnelTimeout,
             @Nullable WriterTie tie,
             @Nullable RouteTracing tracing,
-            boolean measuresBodies) {
+            boolean mayBufferRequest,
+            boolean mayBufferResponse) {
         /** An hour is half of the idle time that stateful firewalls commonly allow. */
         public static final Options DEFAULT = new Options(
                 /* internal= */ false,
                 Duration.ofHours(1),
                 /* tie= */ null,
                 /* tracing= */ null,
-                /* measuresBodies= */ false);
+                /* mayBufferRequest= */ false,
+                /* mayBufferResponse= */ false);
     }
 
-    public boolean measuresBodies() {
-        return options.measuresBodies();
+    public boolean mayBufferRequest() {
+        return options.mayBufferRequest();
+    }
+
+    public boolean mayBufferResponse() {
+        return options.mayBufferResponse();
     }
 
     public @Nullable WriterTie tie() {

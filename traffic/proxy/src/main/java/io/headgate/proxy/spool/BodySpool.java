@@ -3,6 +3,9 @@ package io.headgate.proxy.spool;
 import static java.util.Objects.requireNonNull;
 
 import io.headgate.proxy.filter.RouteCounters;
+import io.headgate.proxy.io.TransferBuffers;
+import io.headgate.proxy.memory.MemoryPressure;
+import io.headgate.proxy.memory.MemoryUse;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
@@ -23,14 +26,14 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class BodySpool {
-    /** A body of up to this size stays in memory while the node's budget allows. */
+    /** A body of up to this size stays in memory while the node has no memory pressure. */
     public static final int MEMORY_BYTES = 128 << 10;
 
     /**
-     * The memory that a body may use outside the budget, as a streamed one does. So small requests are served even when
+     * The memory that a body may use under pressure, as a streamed one does. So small requests are served even when
      * there is no space at all.
      */
-    static final int UNCHARGED_BYTES = 16 << 10;
+    static final int MIN_MEMORY_BYTES = 16 << 10;
 
     /** Smaller pieces are copied together, because a peer may send one byte at a time. */
     private static final int MIN_RETAINED_BYTES = 4 << 10;
@@ -127,7 +130,7 @@ public final class BodySpool {
     /** Returns whether more may be appended. If not, a write is in flight or there is a {@link #shortage}. */
     public boolean writable() {
         return partBytes <= memoryBytes
-                && (heldBytes <= UNCHARGED_BYTES || storage.memory().used() <= storage.maxMemoryBytes());
+                && (heldBytes <= MIN_MEMORY_BYTES || !storage.memory().isAtLeast(MemoryPressure.SHRINK));
     }
 
     public boolean isWriting() {
@@ -185,11 +188,8 @@ public final class BodySpool {
     }
 
     private void hold(long bytes) {
-        long charged = Math.max(0, heldBytes + bytes - UNCHARGED_BYTES) - Math.max(0, heldBytes - UNCHARGED_BYTES);
         heldBytes += bytes;
-        if (charged != 0) {
-            storage.memory().acquire(charged);
-        }
+        storage.memory().add(MemoryUse.SPOOLS, bytes);
         counters.add(BufferCounter.MEMORY_BYTES, bytes);
     }
 
@@ -276,6 +276,7 @@ public final class BodySpool {
         ByteBuf next = loaded;
         if (next != null) {
             loaded = null;
+            storage.memory().add(MemoryUse.SPOOLS, -next.readableBytes());
             position += next.readableBytes();
             closeFileIfRead();
             return next;
@@ -317,7 +318,8 @@ public final class BodySpool {
         }
         isReading = true;
         long from = position;
-        int count = (int) Math.min(READ_BYTES, fileEnd - from);
+        int count = (int) Math.min(TransferBuffers.size(storage.memory(), READ_BYTES), fileEnd - from);
+        storage.memory().add(MemoryUse.SPOOLS, count);
         ByteBuf into = allocator.directBuffer(count, count);
         requireNonNull(file).read(into.nioBuffer(0, count), from - fileStart, isSuccess -> {
             isReading = false;
@@ -326,6 +328,7 @@ public final class BodySpool {
                 loaded = into.writerIndex(count);
             } else {
                 into.release();
+                storage.memory().add(MemoryUse.SPOOLS, -count);
             }
             if (!isClosed) {
                 onChange.run();
@@ -341,6 +344,7 @@ public final class BodySpool {
 
     private void releaseLoaded() {
         if (loaded != null) {
+            storage.memory().add(MemoryUse.SPOOLS, -loaded.readableBytes());
             loaded.release();
             loaded = null;
         }

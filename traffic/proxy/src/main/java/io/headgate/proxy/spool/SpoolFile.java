@@ -91,6 +91,7 @@ final class SpoolFile {
         long ringBytes = reservedBytes;
         submit(
                 () -> {
+                    storage.requireFreeSpace();
                     long at = position;
                     for (ByteBuffer part : parts) {
                         at = transfer(part, at, ringBytes, /* isWrite= */ true);

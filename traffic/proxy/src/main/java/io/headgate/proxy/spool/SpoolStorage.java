@@ -3,6 +3,12 @@ package io.headgate.proxy.spool;
 import io.headgate.proxy.filter.NodeBudget;
 import io.headgate.proxy.filter.SharedResources;
 import io.headgate.proxy.filter.WorkerLocal;
+import io.headgate.proxy.memory.MemoryPressure;
+import io.headgate.proxy.memory.MemoryUse;
+import io.headgate.proxy.memory.NodeMemory;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -10,48 +16,82 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The directory, limits and budgets that a node's spools of one direction share. Thread-safe.
+ * The directory, limits and budgets that a node's spools of one kind share. Thread-safe.
  *
  * @param maxFileBytes the limit of one body's file
- * @param maxMemoryBytes the limit of {@code memory}, above which bodies go to files earlier
  * @param maxDiskBytes the limit of {@code disk}, the space of all files
+ * @param sparesDisk whether files leave a part of their file system free
  * @param threads run the file operations
  */
 public record SpoolStorage(
         Path directory,
         long maxFileBytes,
-        long maxMemoryBytes,
         long maxDiskBytes,
-        NodeBudget memory,
+        NodeMemory memory,
         NodeBudget disk,
+        boolean sparesDisk,
         Executor threads) {
     /** The names in {@link SharedResources}. */
     public static final String OF_REQUESTS = "requests";
 
-    public static final String OF_RESPONSES = "responses";
+    public static final String OF_OPTIONAL = "optional bodies";
 
     public static final WorkerLocal<SpoolStorage> REQUESTS = key(OF_REQUESTS);
-    public static final WorkerLocal<SpoolStorage> RESPONSES = key(OF_RESPONSES);
+
+    /** For responses and other bodies that stream without space, so that they never cause a request to be rejected. */
+    public static final WorkerLocal<SpoolStorage> OPTIONAL = key(OF_OPTIONAL);
 
     /** With the next limit, keeps clients from filling the disk. It is also nginx's limit for a response's file. */
     private static final long MAX_FILE_BYTES = 1L << 30;
 
     private static final long MAX_DISK_BYTES = 4L << 30;
-    /** Scales with the heap, as the JVM's limit of direct memory does. */
-    private static final long MAX_MEMORY_BYTES = 64L << 20;
+
+    /** The free space that is spared: this fraction of the file system, but no more than the next. */
+    private static final int SPARED_DIVISOR = 10;
+
+    private static final long MAX_SPARED_BYTES = 1L << 30;
 
     private static final int THREADS = 4;
 
-    public SpoolStorage(Path directory, long maxFileBytes, long maxMemoryBytes, long maxDiskBytes, Executor threads) {
-        this(directory, maxFileBytes, maxMemoryBytes, maxDiskBytes, new NodeBudget(), new NodeBudget(), threads);
+    public SpoolStorage(Path directory, long maxFileBytes, long maxDiskBytes, NodeMemory memory, Executor threads) {
+        this(
+                directory,
+                maxFileBytes,
+                maxDiskBytes,
+                memory,
+                spaceIn(directory, memory),
+                /* sparesDisk= */ false,
+                threads);
+    }
+
+    /** Throws if a write would take the last of a disk that logs and the store may need. Blocks. */
+    void requireFreeSpace() throws IOException {
+        File path = directory.toFile();
+        if (sparesDisk && path.getUsableSpace() < Math.min(MAX_SPARED_BYTES, path.getTotalSpace() / SPARED_DIVISOR)) {
+            throw new IOException("its file system is nearly full");
+        }
+    }
+
+    /** Files in a tmpfs are memory, so they stop growing when transfers have to slow down. */
+    private static NodeBudget spaceIn(Path directory, NodeMemory memory) {
+        try {
+            if (Files.getFileStore(directory).type().equals("tmpfs")) {
+                return new NodeBudget(memory, MemoryUse.SPOOLS, MemoryPressure.SLOW);
+            }
+        } catch (IOException _) {
+            // The first write reports it.
+        }
+        return new NodeBudget();
     }
 
     private static WorkerLocal<SpoolStorage> key(String name) {
         return new WorkerLocal<>(
-                SpoolStorage.class, (_, shared) -> shared.get(SpoolStorage.class, name, () -> of(shared)), _ -> {});
+                SpoolStorage.class,
+                (_, shared) -> shared.get(SpoolStorage.class, name, () -> of(name, shared)),
+                _ -> {});
     }
 
-    private static SpoolStorage of(SharedResources shared) {
+    private static SpoolStorage of(String name, SharedResources shared) {
         // The queue needs no limit: a spool has at most one read and one write in it.
         var threads = new ThreadPoolExecutor(
                 THREADS,
@@ -62,6 +102,13 @@ public record SpoolStorage(
                 Thread.ofPlatform().name("headgate-spool-", 1).daemon().factory());
         threads.allowCoreThreadTimeOut(true);
         Path directory = Path.of(System.getProperty("java.io.tmpdir"));
-        return new SpoolStorage(directory, MAX_FILE_BYTES, shared.scaled(MAX_MEMORY_BYTES), MAX_DISK_BYTES, threads);
+        return new SpoolStorage(
+                directory,
+                MAX_FILE_BYTES,
+                MAX_DISK_BYTES,
+                shared.memory(),
+                spaceIn(directory, shared.memory()),
+                /* sparesDisk= */ name.equals(OF_OPTIONAL),
+                threads);
     }
 }

@@ -30,6 +30,8 @@ public enum DisconnectReason {
     IDLE("idle"),
     /** The UDP session was evicted to make room for a new one. */
     EVICTED("evicted"),
+    /** The node was short of memory. */
+    MEMORY("memory"),
     /** The drain timeout of a closed listener expired. */
     DRAIN("drain"),
     /** The listener's {@code access} does not allow the client's address. */

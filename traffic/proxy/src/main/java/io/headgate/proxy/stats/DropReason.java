@@ -8,6 +8,7 @@ public enum DropReason {
     OVERLOADED("overloaded", "every endpoint is at its limit. Raise the pool's limits.connections and limits.requests"),
     UNREACHABLE("unreachable", "an endpoint's port is closed, or there is no route to it"),
     NO_SOCKET("no-socket", "no socket could be opened for a new client. Raise the limit of open files"),
+    MEMORY("memory", "the node is short of memory, and opens no further sessions"),
     EVICTED("evicted", "sessions were evicted while awaiting a reply. Raise the listener's limits.connections"),
     RECEIVE_BUFFER("receive-buffer", "the kernel's receive buffer overflowed. Raise net.core.rmem_max, or add workers"),
     SEND_BUFFER("send-buffer", "they arrive faster than the network accepts them"),

@@ -544,4 +544,9 @@ public final class ConnectionPool {
         }
         shared.takeCounters(stats);
     }
+
+    /** Returns whether another request would have to wait for a connection. */
+    public boolean isFull() {
+        return !shared().limiter().admitsRelay();
+    }
 }

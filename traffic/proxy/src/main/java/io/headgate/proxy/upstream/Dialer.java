@@ -1,6 +1,7 @@
 package io.headgate.proxy.upstream;
 
 import io.headgate.base.ErrorText;
+import io.headgate.proxy.io.HttpChannelOptions;
 import io.headgate.proxy.resolve.AddressSelector;
 import io.headgate.proxy.resolve.AddressSelector.AddressState;
 import io.netty.buffer.Unpooled;
@@ -132,6 +133,7 @@ final class Dialer {
     private void accepted(ChannelFuture connected, AddressState address) {
         Channel channel = connected.channel();
         pools.deadPeerDetector().watch(channel);
+        HttpChannelOptions.apply(channel, pools.buffers());
         channel.pipeline().addLast(new UpstreamChannelInitializer(handler, pool, address.address()));
         ChannelFuture ready = pool.tls() == null ? connected : UpstreamChannelInitializer.afterHandshake(connected);
         ready.addListener(_ -> {

@@ -1,7 +1,6 @@
 package io.headgate.proxy.upstream;
 
 import io.headgate.base.ErrorText;
-import io.headgate.proxy.io.HttpChannelOptions;
 import io.headgate.proxy.io.UnixEndOfInput;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -33,7 +32,6 @@ public final class UpstreamChannelInitializer extends ChannelInitializer<Channel
 
     @Override
     protected void initChannel(Channel channel) {
-        HttpChannelOptions.apply(channel);
         if (address instanceof UnixDomainSocketAddress) {
             channel.pipeline().addLast(new UnixEndOfInput());
         }

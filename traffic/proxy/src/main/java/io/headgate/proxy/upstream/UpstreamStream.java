@@ -49,4 +49,9 @@ public interface UpstreamStream {
     default boolean isCloseDelimited() {
         return false;
     }
+
+    /** Returns whether the chunked response that has been delivered so far ends before the size of a chunk. */
+    default boolean isBetweenChunks() {
+        return false;
+    }
 }

@@ -4,6 +4,7 @@ import io.headgate.http.ResponseHead;
 import io.headgate.proxy.io.DeadPeerDetector;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.io.TimerWheel;
+import io.headgate.proxy.io.TransferBuffers;
 import io.headgate.proxy.stats.EndpointStats;
 import io.headgate.proxy.stats.ProxyEvent;
 import io.headgate.proxy.stats.ProxyStats;
@@ -47,6 +48,7 @@ public final class WorkerPools {
     private final SharedPools shared;
     private final EventLoop loop;
     private final IoTransport transport;
+    private final TransferBuffers buffers;
     private final Map<ChannelOption<?>, Integer> keepAlive;
     private final TimerWheel wheel;
     private final DeadPeerDetector deadPeerDetector;
@@ -83,6 +85,7 @@ public final class WorkerPools {
             SharedPools shared,
             EventLoop loop,
             IoTransport transport,
+            TransferBuffers buffers,
             TimerWheel wheel,
             ProxyEvent.Sink events,
             SplittableRandom random,
@@ -92,6 +95,7 @@ public final class WorkerPools {
         configured = shared.current();
         this.loop = loop;
         this.transport = transport;
+        this.buffers = buffers;
         keepAlive = transport.keepAlive();
         this.wheel = wheel;
         deadPeerDetector = new DeadPeerDetector(wheel);
@@ -286,5 +290,9 @@ public final class WorkerPools {
 
     void publish(ProxyEvent event) {
         events.accept(event);
+    }
+
+    TransferBuffers buffers() {
+        return buffers;
     }
 }

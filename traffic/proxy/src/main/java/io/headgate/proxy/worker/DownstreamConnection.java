@@ -6,6 +6,7 @@ import io.headgate.http.RequestPath;
 import io.headgate.proxy.accesslog.LoggedConnection;
 import io.headgate.proxy.filter.ClientIdentity;
 import io.headgate.proxy.io.SocketRoundTrip;
+import io.headgate.proxy.memory.ConnectionMemory;
 import io.headgate.proxy.message.ConnectionAuth;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.RequestOrigin;
@@ -40,6 +41,7 @@ public final class DownstreamConnection implements LoggedConnection {
     private final @Nullable DownstreamTls tls;
 
     private final HttpWorkerListener listener;
+    private final ConnectionMemory memory;
     /** Null behind the PROXY protocol, where the socket leads to another proxy. */
     private final @Nullable Channel directChannel;
 
@@ -67,6 +69,7 @@ public final class DownstreamConnection implements LoggedConnection {
         this.local = externalPort == 0 ? local : new InetSocketAddress(local.getAddress(), externalPort);
         this.path = path;
         this.listener = listener;
+        memory = channel.attr(ConnectionMemory.OF_CHANNEL).get();
         this.tls = tls;
         client = listener.listener().origin(peer.getAddress(), /* isSecure= */ tls != null);
         client.proxySource(proxySource);
@@ -117,6 +120,10 @@ public final class DownstreamConnection implements LoggedConnection {
         return forcedRedirect != null || configured.tls() != null || client.isSecure()
                 ? forcedRedirect
                 : configured.redirect();
+    }
+
+    public ConnectionMemory memory() {
+        return memory;
     }
 
     public RequestPath path() {

@@ -1,10 +1,13 @@
 package io.headgate.proxy.worker;
 
 import io.headgate.proxy.filter.FilterResult;
+import io.headgate.proxy.filter.NodeBudget;
 import io.headgate.proxy.filter.QueueTurn;
 import io.headgate.proxy.filter.RequestQueue;
 import io.headgate.proxy.filter.SharedResources;
 import io.headgate.proxy.io.TimerWheel;
+import io.headgate.proxy.memory.MemoryPressure;
+import io.headgate.proxy.memory.MemoryUse;
 import io.headgate.proxy.message.LocalResponse;
 import io.netty.channel.EventLoop;
 import java.util.HashMap;
@@ -90,7 +93,16 @@ public final class HeldRequests {
             this.hasTurns = hasTurns;
             queue = hasTurns
                     ? turnQueues.join(name)
-                    : new HeldQueue<>(worker.shared().get(HeldQueue.Usage.class, name, HeldQueue.Usage::new));
+                    : new HeldQueue<>(worker.shared()
+                            .get(
+                                    HeldQueue.Usage.class,
+                                    name,
+                                    () -> new HeldQueue.Usage(
+                                            new NodeBudget(),
+                                            new NodeBudget(
+                                                    worker.memory().account(),
+                                                    MemoryUse.BODIES,
+                                                    MemoryPressure.FULL))));
         }
 
         /** Turns are polled at every tick, because they also depend on the time. */
@@ -133,6 +145,11 @@ public final class HeldRequests {
     HeldRequests(ProxyWorker worker, SharedResources shared) {
         this.worker = worker;
         turnQueues = shared.get(TurnQueues.class, "held requests", TurnQueues::new);
+    }
+
+    /** Returns whether no queue of this worker has had a request lately. */
+    public boolean isEmpty() {
+        return queues.isEmpty();
     }
 
     /** Enqueues a request. Returns null if the queue is full. */

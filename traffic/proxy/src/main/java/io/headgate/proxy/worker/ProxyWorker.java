@@ -19,6 +19,8 @@ import io.headgate.proxy.io.FileDescriptorGuard;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.io.SplicePipe;
 import io.headgate.proxy.io.TimerWheel;
+import io.headgate.proxy.io.TransferBuffers;
+import io.headgate.proxy.memory.WorkerMemory;
 import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.LocalResponse;
@@ -97,6 +99,8 @@ public final class ProxyWorker {
     private final ProxyEvent.Sink events;
     private final FileDescriptorGuard descriptors;
     private final SharedResources shared;
+    private final WorkerMemory memory;
+    private final TransferBuffers buffers;
     private final TimerWheel wheel;
     private final HeldRequests held;
     private FilterChain filterChain = new FilterChain(this);
@@ -223,6 +227,8 @@ public final class ProxyWorker {
         this.events = events;
         this.descriptors = descriptors;
         this.shared = shared;
+        memory = new WorkerMemory(shared.memory(), System.nanoTime());
+        buffers = new TransferBuffers(shared.memory());
         held = new HeldRequests(this, shared);
         splicePipes = shared.get(SplicePipe.Pool.class, "relays", () -> new SplicePipe.Pool(SPLICE_PIPES));
         nextSampleNanos = shared.get(AtomicLong.class, "next sample", () -> new AtomicLong(System.nanoTime()));
@@ -230,7 +236,7 @@ public final class ProxyWorker {
         allocator = ByteBufAllocator.DEFAULT;
         wheel = new TimerWheel(System.nanoTime());
         pools = new WorkerPools(
-                index, sharedPools, loop, transport, wheel, events, random, upstreamConnections.apply(this));
+                index, sharedPools, loop, transport, buffers, wheel, events, random, upstreamConnections.apply(this));
     }
 
     /** Starts the timer wheel. No timers exist before the first listener or pool, so the loop can sleep until then. */
@@ -245,7 +251,9 @@ public final class ProxyWorker {
     /** Advances the timer wheel. An exception from one timer must not cancel the periodic task that drives all. */
     private void tick() {
         try {
-            wheel.advance(System.nanoTime());
+            long nowNanos = System.nanoTime();
+            memory.tick(nowNanos);
+            wheel.advance(nowNanos);
         } catch (RuntimeException e) {
             connectionError(e);
         }
@@ -257,6 +265,14 @@ public final class ProxyWorker {
 
     public SharedResources shared() {
         return shared;
+    }
+
+    public WorkerMemory memory() {
+        return memory;
+    }
+
+    public TransferBuffers buffers() {
+        return buffers;
     }
 
     public EventLoop loop() {

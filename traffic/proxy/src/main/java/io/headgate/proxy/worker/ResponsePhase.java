@@ -2,6 +2,7 @@ package io.headgate.proxy.worker;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.headgate.http.BodyFraming;
 import io.headgate.http.ResponseHead;
 import io.headgate.proxy.filter.BodyTransformer;
 import io.headgate.proxy.filter.CacheUse;
@@ -29,6 +30,7 @@ public final class ResponsePhase implements ResponseContext {
     private @Nullable CacheUse cacheUse;
     private int status;
     private long bodyLength;
+    private boolean isComplete;
     private boolean isFromEndpoint;
     private Predicate<ResponseReplacement> canReplace = _ -> false;
     private boolean isReplaced;
@@ -53,20 +55,21 @@ public final class ResponsePhase implements ResponseContext {
     /**
      * Runs the phase for the response of an endpoint or a {@code ResponseSource}.
      *
-     * @param bodyLength -1 if it is not known yet
+     * @param completeLength that of a body that has arrived with the head, otherwise -1
      * @param canReplace decides about {@link #replace}
      */
     public void run(
             ExchangeListener listener,
             ResponseHead response,
-            long bodyLength,
+            long completeLength,
             boolean isFromEndpoint,
             HeaderEdits routeEdits,
             Predicate<ResponseReplacement> canReplace) {
         head = response;
         local = null;
         status = response.status();
-        this.bodyLength = bodyLength;
+        isComplete = completeLength >= 0;
+        bodyLength = isComplete || response.framing() != BodyFraming.LENGTH ? completeLength : response.contentLength();
         this.isFromEndpoint = isFromEndpoint;
         run(listener, routeEdits, canReplace);
         head = null;
@@ -87,6 +90,7 @@ public final class ResponsePhase implements ResponseContext {
         local = response;
         status = response.status();
         bodyLength = response.body().length;
+        isComplete = true;
         isFromEndpoint = false;
     }
 
@@ -129,6 +133,11 @@ public final class ResponsePhase implements ResponseContext {
     @Override
     public int status() {
         return status;
+    }
+
+    @Override
+    public boolean isComplete() {
+        return isComplete;
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.headgate.proxy.filter.HttpFilter;
 import io.headgate.proxy.filter.RequestQueue;
 import io.headgate.proxy.filter.Resumer;
 import io.headgate.proxy.filter.SharedResources;
+import io.headgate.proxy.memory.MemoryUse;
 import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.route.Route;
 import io.headgate.proxy.spool.BufferCounter;
@@ -70,7 +71,11 @@ final class BufferingTest {
     @AfterEach
     void everythingIsReleased() {
         try {
-            await("the budgets", () -> storage.memory().used() + storage.disk().used() == 0);
+            await(
+                    "the budgets",
+                    () -> storage.memory().reservedBytes(MemoryUse.SPOOLS)
+                                    + storage.disk().used()
+                            == 0);
             await("the gauges", () -> count(BufferCounter.MEMORY_BYTES) + count(BufferCounter.FILE_BYTES) == 0);
         } finally {
             proxy.close();
@@ -85,7 +90,8 @@ final class BufferingTest {
     }
 
     private SpoolStorage storage(String in, long diskMib) {
-        return new SpoolStorage(directory.resolve(in), 16 * MIB, 4 * MIB, diskMib * MIB, ForkJoinPool.commonPool());
+        return new SpoolStorage(
+                directory.resolve(in), 16 * MIB, diskMib * MIB, shared.memory(), ForkJoinPool.commonPool());
     }
 
     private ScriptedEndpoint serve(ScriptedEndpoint.Script script) throws IOException {
@@ -95,7 +101,7 @@ final class BufferingTest {
     private ScriptedEndpoint serve(ScriptedEndpoint.Script script, UnaryOperator<SnapshotBuilder> settings)
             throws IOException {
         shared.get(SpoolStorage.class, SpoolStorage.OF_REQUESTS, () -> storage);
-        shared.get(SpoolStorage.class, SpoolStorage.OF_RESPONSES, () -> storage);
+        shared.get(SpoolStorage.class, SpoolStorage.OF_OPTIONAL, () -> storage);
         var endpoint = new ScriptedEndpoint(script);
         endpoints.add(endpoint);
         proxy.serve(settings.apply(SnapshotBuilder.to(endpoint).filters(BUFFER)));
@@ -202,7 +208,7 @@ final class BufferingTest {
 
     @Test
     void aBodyBeyondTheLimitStreamsIfItHasALengthAndIsRejectedOtherwise() throws Exception {
-        storage = new SpoolStorage(directory, MIB, MIB, MIB, ForkJoinPool.commonPool());
+        storage = new SpoolStorage(directory, MIB, MIB, shared.memory(), ForkJoinPool.commonPool());
         serve(responding(ok("done")));
         String body = LARGE.substring(0, MIB + 1);
         assertThat(proxy.exchange(put(body.length()) + body).body()).isEqualTo("done");

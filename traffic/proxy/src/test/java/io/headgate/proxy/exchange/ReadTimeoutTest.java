@@ -193,8 +193,9 @@ final class ReadTimeoutTest {
     @Tag("exhaustive")
     @CsvSource({"0, 0", "0, 1", "1, 0", "1, 1", "64, 0", "64, 1"})
     void aSlowClientGetsAllThatTheEndpointSends(int bufferMib, int missing, @TempDir Path directory) throws Exception {
-        var storage = new SpoolStorage(directory, MIB, MIB, (long) bufferMib * MIB, ForkJoinPool.commonPool());
-        shared.get(SpoolStorage.class, SpoolStorage.OF_RESPONSES, () -> storage);
+        var storage =
+                new SpoolStorage(directory, MIB, (long) bufferMib * MIB, shared.memory(), ForkJoinPool.commonPool());
+        shared.get(SpoolStorage.class, SpoolStorage.OF_OPTIONAL, () -> storage);
         byte[] body = "x".repeat(24 * MIB).getBytes(ISO_8859_1);
         try (ScriptedEndpoint endpoint = silentOr((_, wire) -> {
                     wire.send("HTTP/1.1 200 OK\r\ncontent-length: " + (body.length + missing) + "\r\n\r\n");

@@ -6,12 +6,15 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.proxy.filter.SharedResources;
+import io.headgate.proxy.memory.MemoryPressure;
+import io.headgate.proxy.memory.MemoryUse;
 import io.headgate.proxy.spool.SpoolStorage;
 import io.headgate.proxy.testing.RawHttp1Connection.Message;
 import io.headgate.proxy.testing.RawHttp2Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
+import io.headgate.proxy.testing.TestPressure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;
@@ -58,20 +61,24 @@ final class UnknownLengthTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            0       | 8 | .       | true
-            7       | 8 | .       | true
-            1048576 | 8 | missing | true
-            1048577 | 8 | missing | false
-            6000000 | 8 | .       | false
-            700000  | 0 | .       | true
-            6000000 | 0 | .       | false
-            700000  | 0 | missing | false
+            0       | NONE   | .       | true
+            7       | NONE   | .       | true
+            1048576 | NONE   | missing | true
+            1048577 | NONE   | missing | false
+            6000000 | NONE   | .       | false
+            700000  | SHRINK | .       | true
+            6000000 | SHRINK | .       | false
+            700000  | SHRINK | missing | false
             """)
     void aBodyArrivesWholeAndWithItsLengthIfItIsShortAndHasRoom(
-            int length, int memoryMib, String subdirectory, boolean hasLength, @TempDir Path directory)
+            int length, MemoryPressure pressure, String subdirectory, boolean hasLength, @TempDir Path directory)
             throws Exception {
         var storage = new SpoolStorage(
-                directory.resolve(subdirectory), 16 * MIB, (long) memoryMib * MIB, 32 * MIB, ForkJoinPool.commonPool());
+                directory.resolve(subdirectory),
+                16 * MIB,
+                32 * MIB,
+                TestPressure.set(shared.memory(), pressure),
+                ForkJoinPool.commonPool());
         shared.get(SpoolStorage.class, SpoolStorage.OF_REQUESTS, () -> storage);
         serve();
         byte[] bytes = new byte[length];
@@ -87,7 +94,11 @@ final class UnknownLengthTest {
                 assertThat(received.field("content-length").isPresent()).isEqualTo(hasLength);
             }
         }
-        await("the budgets", () -> storage.memory().used() + storage.disk().used() == 0);
+        await(
+                "the budgets",
+                () -> storage.memory().reservedBytes(MemoryUse.SPOOLS)
+                                + storage.disk().used()
+                        == 0);
     }
 
     @Test

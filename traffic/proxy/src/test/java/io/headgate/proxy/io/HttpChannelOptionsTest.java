@@ -2,6 +2,7 @@ package io.headgate.proxy.io;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.proxy.memory.NodeMemory;
 import io.headgate.testkit.Await;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
@@ -74,7 +75,7 @@ final class HttpChannelOptionsTest {
 
         @Override
         public void handlerAdded(ChannelHandlerContext context) {
-            HttpChannelOptions.apply(context.channel());
+            HttpChannelOptions.apply(context.channel(), new TransferBuffers(new NodeMemory(1 << 30)));
             HttpChannelOptions.deferEndOfInput(context.channel());
         }
 

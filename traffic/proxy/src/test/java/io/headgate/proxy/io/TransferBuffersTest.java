@@ -2,6 +2,9 @@ package io.headgate.proxy.io;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.proxy.memory.MemoryPressure;
+import io.headgate.proxy.memory.NodeMemory;
+import io.headgate.proxy.testing.TestPressure;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -10,12 +13,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class TransferBuffersTest {
-    private boolean isScarce;
-    private int checks;
-    private final TransferBuffers buffers = new TransferBuffers(() -> {
-        checks++;
-        return isScarce;
-    });
+    private final NodeMemory memory = new NodeMemory(1 << 30);
+    private final TransferBuffers buffers = new TransferBuffers(memory);
     private final EmbeddedChannel channel = new EmbeddedChannel();
 
     @BeforeEach
@@ -31,32 +30,30 @@ final class TransferBuffersTest {
     @Test
     void theQueueIsShortOnlyWhileMemoryIsScarce() {
         assertThat(writesUntilFull()).isEqualTo(16);
-        isScarce = true;
-        assertThat(writesUntilFull())
-                .as("the write that lowers the limit, and one more")
-                .isEqualTo(2);
+        TestPressure.set(memory, MemoryPressure.NARROW);
         assertThat(writesUntilFull()).isEqualTo(1);
-        isScarce = false;
-        writesUntilFull();
+        TestPressure.set(memory, MemoryPressure.SHRINK);
         assertThat(writesUntilFull()).isEqualTo(16);
     }
 
     @Test
     void readsAreShortOnlyWhileMemoryIsScarce() {
         assertThat(lastOfFullReads()).isEqualTo(TransferBuffers.MAX_READ_BYTES);
-        isScarce = true;
+        TestPressure.set(memory, MemoryPressure.NARROW);
         assertThat(lastOfFullReads()).isEqualTo(TransferBuffers.SMALL_BYTES);
-        isScarce = false;
+        TestPressure.set(memory, MemoryPressure.SHRINK);
         assertThat(lastOfFullReads()).isEqualTo(TransferBuffers.MAX_READ_BYTES);
     }
 
     @Test
-    void smallMessagesDoNotCheckTheMemory() {
-        channel.write(Unpooled.wrappedBuffer(new byte[1000]));
-
-        assertThat(buffers.isWritable(channel)).isTrue();
-        assertThat(reads().guess()).isEqualTo(2048);
-        assertThat(checks).isZero();
+    void theKernelsQueueFollowsTheNodesSizeAndThePressure() {
+        assertThat(new TransferBuffers(new NodeMemory(2L << 30)).maxUnsentBytes())
+                .as("the system's default")
+                .isZero();
+        TestPressure.set(memory, MemoryPressure.NARROW);
+        assertThat(buffers.maxUnsentBytes()).isEqualTo(128 << 10);
+        TestPressure.set(memory, MemoryPressure.SLOW);
+        assertThat(buffers.maxUnsentBytes()).isEqualTo(16 << 10);
     }
 
     /** Fills the queue, and then sends it. */

@@ -4,8 +4,12 @@ import static io.headgate.proxy.spool.BodySpool.MEMORY_BYTES;
 import static io.headgate.proxy.spool.SpoolFile.EXTENT_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.proxy.memory.MemoryPressure;
+import io.headgate.proxy.memory.MemoryUse;
+import io.headgate.proxy.memory.NodeMemory;
 import io.headgate.proxy.spool.BodySpool.Shortage;
 import io.headgate.proxy.stats.RouteStats;
+import io.headgate.proxy.testing.TestPressure;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -30,18 +34,19 @@ final class BodySpoolTest {
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(/* preferDirect= */ false);
     private final RouteStats counters = new RouteStats();
+    private final NodeMemory memory = new NodeMemory(1 << 30);
     private final Path directory;
     private SpoolStorage storage;
 
     BodySpoolTest(@TempDir Path directory) {
         this.directory = directory;
-        storage = new SpoolStorage(directory, 8 * EXTENT_BYTES, EXTENT_BYTES, 8 * EXTENT_BYTES, tasks::add);
+        storage = new SpoolStorage(directory, 8 * EXTENT_BYTES, 8 * EXTENT_BYTES, memory, tasks::add);
     }
 
     @AfterEach
     void everythingIsReleased() {
         runTasks();
-        assertThat(storage.memory().used()).isZero();
+        assertThat(storage.memory().reservedBytes(MemoryUse.SPOOLS)).isZero();
         assertThat(storage.disk().used()).isZero();
         assertThat(counters.count(BufferCounter.MEMORY_BYTES)).isZero();
         assertThat(counters.count(BufferCounter.FILE_BYTES)).isZero();
@@ -92,14 +97,15 @@ final class BodySpoolTest {
 
     @ParameterizedTest
     @CsvSource({
-        "., 1048576, 8, true",
-        "., 1048576, 1, true",
-        "., 0, 2, true",
-        "., 0, 0, false",
-        "missing, 1048576, 8, false"
+        "., NONE, 8, true",
+        "., NONE, 1, true",
+        "., SHRINK, 2, true",
+        "., SHRINK, 0, false",
+        "missing, NONE, 8, false"
     })
-    void aSlowReaderGetsEveryByteInOrder(String in, int memoryBytes, long extents, boolean spills) {
-        storage = new SpoolStorage(directory.resolve(in), 1 << 30, memoryBytes, extents * EXTENT_BYTES, tasks::add);
+    void aSlowReaderGetsEveryByteInOrder(String in, MemoryPressure pressure, long extents, boolean spills) {
+        storage = new SpoolStorage(
+                directory.resolve(in), 1 << 30, extents * EXTENT_BYTES, TestPressure.set(memory, pressure), tasks::add);
         var random = new Random(extents);
         BodySpool spool = spool(/* isReplayable= */ false);
         long longestBacklog = 0;
@@ -124,7 +130,7 @@ final class BodySpoolTest {
 
     @Test
     void aFullFileTakesMoreAsSoonAsAPartOfItHasBeenRead() {
-        storage = new SpoolStorage(directory, EXTENT_BYTES, EXTENT_BYTES, 8 * EXTENT_BYTES, tasks::add);
+        storage = new SpoolStorage(directory, EXTENT_BYTES, 8 * EXTENT_BYTES, memory, tasks::add);
         BodySpool spool = spool(/* isReplayable= */ false);
         while (spool.shortage() == null) {
             append(spool, MEMORY_BYTES + 1, MEMORY_BYTES + 1);
@@ -175,9 +181,9 @@ final class BodySpoolTest {
 
     @Test
     void aSmallBodyNeedsNoBudget() {
-        storage = new SpoolStorage(directory, 0, 0, 0, tasks::add);
+        storage = new SpoolStorage(directory, 0, 0, TestPressure.set(memory, MemoryPressure.SHRINK), tasks::add);
         BodySpool spool = spool(/* isReplayable= */ true);
-        while (spool.length() < BodySpool.UNCHARGED_BYTES) {
+        while (spool.length() < BodySpool.MIN_MEMORY_BYTES) {
             append(spool, 1024, 2048);
         }
         assertThat(spool.writable()).isTrue();

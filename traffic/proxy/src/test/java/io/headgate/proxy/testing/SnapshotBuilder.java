@@ -363,7 +363,12 @@ public final class SnapshotBuilder {
                 perTryTimeout,
                 retries);
         var options = new Route.Options(
-                /* internal= */ false, Route.Options.DEFAULT.tunnelTimeout(), /* tie= */ null, tracing, measuresBodies);
+                /* internal= */ false,
+                Route.Options.DEFAULT.tunnelTimeout(),
+                /* tie= */ null,
+                tracing,
+                measuresBodies,
+                /* mayBufferResponse= */ measuresBodies);
         return Map.entry(
                 new RouteMatch(special.path(), Set.of(), List.of(), List.of()),
                 route.withFilters(filters).withOptions(options));

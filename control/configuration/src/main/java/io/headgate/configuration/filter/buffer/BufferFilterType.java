@@ -15,6 +15,7 @@ import io.headgate.configuration.yaml.YamlValue;
 import io.headgate.proxy.filter.FilterResult;
 import io.headgate.proxy.filter.HttpFilter;
 import io.headgate.proxy.spool.BufferCounter;
+import io.headgate.proxy.stats.RouteStats;
 import io.headgate.telemetry.StatusColumn;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,8 @@ public final class BufferFilterType implements RouteFilterType<BufferPolicy> {
     public @Nullable BufferPolicy read(YamlValue value, RouteScope scope) {
         if (value.isMapping()) {
             return value.object(section -> new BufferPolicy(
-                    section.has("request") ? section.flag("request", false) : null, section.flag("response", false)));
+                    section.has("request") ? section.flag("request", false) : null,
+                    section.has("response") ? section.flag("response", false) : null));
         }
         if (!(value.node() instanceof Scalar scalar && scalar.kind() == ScalarKind.BOOLEAN)) {
             return value.wrongType("true, off, or a mapping such as { request: true }");
@@ -64,12 +66,12 @@ public final class BufferFilterType implements RouteFilterType<BufferPolicy> {
                   "additionalProperties": false,
                   "properties": {
                     "request": {
-                      "description": "Reads the whole request body before an endpoint is chosen. Default: short ones.",
+                      "description": "Reads the whole request body first. Default: short ones; all for FastCGI and uwsgi.",
                       "type": "boolean"
                     },
                     "response": {
-                      "description": "Reads the response body as fast as the endpoint sends it.",
-                      "default": false, "type": "boolean"
+                      "description": "Reads the response as fast as the endpoint sends it. Default: FastCGI and uwsgi.",
+                      "type": "boolean"
                     }
                   }
                 }
@@ -82,6 +84,11 @@ public final class BufferFilterType implements RouteFilterType<BufferPolicy> {
                 .filter(policy -> policy.request() || policy.response())
                 .map(this::compile)
                 .orElse(null);
+    }
+
+    @Override
+    public boolean hasActed(RouteStats counters) {
+        return counters.count(BufferCounter.REQUESTS) + counters.count(BufferCounter.RESPONSES) > 0;
     }
 
     @Override

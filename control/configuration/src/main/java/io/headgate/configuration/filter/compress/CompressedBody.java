@@ -20,6 +20,7 @@ final class CompressedBody implements BodyTransformer {
 
     private boolean isUsed;
     private boolean hasUnflushedInput;
+    private boolean isSuspended;
 
     /** @param encoder acquired from {@code pool} for {@code encoding} */
     CompressedBody(Encoding encoding, StreamEncoder encoder, EncoderPool pool, RouteCounters counters) {
@@ -36,9 +37,12 @@ final class CompressedBody implements BodyTransformer {
         }
         int length = data.readableBytes();
         if (length == 0 && (mode == Mode.CONTINUE || (mode == Mode.FLUSH && !hasUnflushedInput))) {
+            // The body may be slow to begin.
+            isSuspended = isSuspended || (!hasUnflushedInput && pool.suspend(encoding, encoder));
             return Unpooled.EMPTY_BUFFER;
         }
         isUsed = true;
+        resume();
         // Most text shrinks to less than a third.
         ByteBuf output = allocator.directBuffer(length / 3 + 2 * StreamEncoder.MIN_OUTPUT_BYTES);
         try {
@@ -54,8 +58,17 @@ final class CompressedBody implements BodyTransformer {
         if (mode == Mode.FINISH) {
             pool.recycle(encoding, encoder);
             encoder = null;
+        } else if (mode == Mode.FLUSH) {
+            isSuspended = pool.suspend(encoding, encoder);
         }
         return output;
+    }
+
+    private void resume() {
+        if (isSuspended) {
+            isSuspended = false;
+            pool.resume(encoding);
+        }
     }
 
     @Override
@@ -65,6 +78,7 @@ final class CompressedBody implements BodyTransformer {
 
     @Override
     public void close() {
+        resume();
         if (encoder != null && isUsed) {
             pool.discard(encoding, encoder);
         } else if (encoder != null) {

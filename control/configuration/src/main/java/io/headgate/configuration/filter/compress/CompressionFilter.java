@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class CompressionFilter implements HttpFilter {
     enum Counter {
         COMPRESSED,
-        /** Sent uncompressed because the event loop's encoders were at their memory limit. */
+        /** Sent uncompressed because zstd and Brotli were at their memory limit, and gzip was not an option. */
         OVER_LIMIT,
         BYTES_IN,
         BYTES_OUT
@@ -74,29 +74,25 @@ final class CompressionFilter implements HttpFilter {
                         accepted, offered, encoding -> encoding.coding().word());
         String cachedTags =
                 head.find(HeaderId.IF_NONE_MATCH) < 0 ? null : RequestHeaderLookup.value(head, "if-none-match");
-        return new FilterResult.Continue(new Negotiation(
-                ranked.isEmpty() ? null : ranked.getFirst(),
-                isHead,
-                cachedTags,
-                request.local(EncoderPool.OF_WORKER),
-                request.counters()));
+        return new FilterResult.Continue(
+                new Negotiation(ranked, isHead, cachedTags, request.local(EncoderPool.OF_WORKER), request.counters()));
     }
 
-    /** One request's accepted encoding, kept until its response arrives. */
+    /** One request's accepted encodings, the best first, kept until its response arrives. */
     private final class Negotiation implements ExchangeListener {
-        private final @Nullable Encoding encoding;
+        private final List<Encoding> encodings;
         private final boolean isHead;
         private final @Nullable String cachedTags;
         private final EncoderPool pool;
         private final RouteCounters counters;
 
         Negotiation(
-                @Nullable Encoding encoding,
+                List<Encoding> encodings,
                 boolean isHead,
                 @Nullable String cachedTags,
                 EncoderPool pool,
                 RouteCounters counters) {
-            this.encoding = encoding;
+            this.encodings = encodings;
             this.isHead = isHead;
             this.cachedTags = cachedTags;
             this.pool = pool;
@@ -124,8 +120,8 @@ final class CompressionFilter implements HttpFilter {
                 return;
             }
             addVary(response);
-            if (encoding != null && !isPartial) {
-                compress(response, encoding);
+            if (!encodings.isEmpty() && !isPartial) {
+                compress(response);
             }
         }
 
@@ -142,12 +138,18 @@ final class CompressionFilter implements HttpFilter {
             }
         }
 
-        private void compress(ResponseContext response, Encoding chosen) {
-            StreamEncoder encoder = pool.acquire(chosen);
-            if (encoder == null) {
-                counters.add(Counter.OVER_LIMIT, 1);
-                return;
+        private void compress(ResponseContext response) {
+            for (Encoding encoding : encodings) {
+                StreamEncoder encoder = pool.acquire(encoding, /* isStreamed= */ !response.isComplete());
+                if (encoder != null) {
+                    compress(response, encoding, encoder);
+                    return;
+                }
             }
+            counters.add(Counter.OVER_LIMIT, 1);
+        }
+
+        private void compress(ResponseContext response, Encoding chosen, StreamEncoder encoder) {
             response.transformBody(new CompressedBody(chosen, encoder, pool, counters));
             response.editHeaders(Objects.requireNonNull(ENCODED.get(chosen.coding())));
             String tag = strongTag(response);

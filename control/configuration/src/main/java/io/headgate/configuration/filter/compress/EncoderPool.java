@@ -5,9 +5,13 @@ import io.headgate.proxy.filter.EvictingBudget;
 import io.headgate.proxy.filter.NodeBudget;
 import io.headgate.proxy.filter.SharedResources;
 import io.headgate.proxy.filter.WorkerLocal;
+import io.headgate.proxy.memory.MemoryPressure;
+import io.headgate.proxy.memory.MemoryUse;
+import io.headgate.proxy.memory.NodeMemory;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,9 +20,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The budgets count for all loops together, and scale with the heap. Idle encoders may use the memory that active
  * ones do not, so that many loops can each keep one.
+ *
+ * <p>Only the large encoders of streamed bodies are limited. A complete body needs its encoder for a moment, and gzip
+ * can continue a stream without its history, so slow streams cannot keep other responses from being compressed.
  */
 final class EncoderPool {
-    /** Enough for 250 concurrent gzip responses, 32 with zstd or 21 with Brotli, at the default levels. */
+    /** Enough for 32 concurrent streams with zstd or 21 with Brotli, at the default levels. */
     static final int MAX_ACTIVE_BYTES = 64 << 20;
 
     /** The memory beyond that of active encoders, and the most that one loop keeps after a burst. */
@@ -32,25 +39,34 @@ final class EncoderPool {
     /** The most recently used comes first. */
     private final ArrayDeque<Idle> idle = new ArrayDeque<>();
 
+    private final NodeMemory memory;
     private final NodeBudget activeBytes;
     private final long maxActiveBytes;
     private final EvictingBudget.Account idleBudget;
     private int idleBytes;
 
     EncoderPool(Executor loop, SharedResources shared) {
-        activeBytes = shared.budget("active encoders");
+        memory = shared.memory();
+        activeBytes = shared.budget("active encoders", MemoryUse.ENCODERS, MemoryPressure.SHRINK);
         maxActiveBytes = shared.scaled(MAX_ACTIVE_BYTES);
-        long maxBytes = shared.scaled(MAX_ACTIVE_BYTES + MAX_IDLE_BYTES);
+        LongSupplier maxIdleBytes =
+                () -> Math.max(0, shared.cacheBytes(MAX_ACTIVE_BYTES + MAX_IDLE_BYTES) - activeBytes.used());
         idleBudget = shared.evictingBudget("idle encoders")
-                .open(loop, () -> maxBytes - activeBytes.used(), () -> idle.getLast().sinceNanos, this::closeOldest);
+                .open(loop, maxIdleBytes, () -> idle.getLast().sinceNanos, this::closeOldest);
     }
 
-    /** Returns an encoder, which must be passed to {@link #recycle} or {@link #discard}; null at the memory limit. */
+    /**
+     * Returns an encoder, which must be passed to {@link #recycle} or {@link #discard}; null at the memory limit.
+     *
+     * @param isStreamed whether the encoder has to wait for more of the body
+     */
     @Nullable
-    StreamEncoder acquire(Encoding encoding) {
+    StreamEncoder acquire(Encoding encoding, boolean isStreamed) {
         int bytes = StreamEncoders.memoryBytes(encoding);
-        // An encoder that exceeds the whole budget may run alone. Otherwise its level would never be compressed.
-        if (!activeBytes.tryAcquire(bytes, Math.max(bytes, maxActiveBytes))) {
+        if (encoding.coding() == ContentCoding.GZIP || (!isStreamed && memory.hasRoom(bytes, MemoryPressure.REJECT))) {
+            activeBytes.acquire(bytes);
+        } else if (!activeBytes.tryAcquire(bytes, Math.max(bytes, maxActiveBytes))) {
+            // An encoder that exceeds the whole budget may run alone. Otherwise its level would never be compressed.
             return null;
         }
         StreamEncoder reused = takeIdle(encoding);
@@ -76,6 +92,20 @@ final class EncoderPool {
             }
         }
         return null;
+    }
+
+    /** Frees the memory of a flushed encoder if that is scarce and its coding allows it. {@link #resume} must follow. */
+    boolean suspend(Encoding encoding, StreamEncoder encoder) {
+        boolean isScarce = memory.isAtLeast(MemoryPressure.SHRINK) || activeBytes.used() > 2 * maxActiveBytes;
+        if (isScarce && encoder.suspend()) {
+            activeBytes.release(StreamEncoders.memoryBytes(encoding));
+            return true;
+        }
+        return false;
+    }
+
+    void resume(Encoding encoding) {
+        activeBytes.acquire(StreamEncoders.memoryBytes(encoding));
     }
 
     /** Takes back an encoder that has finished its body. */

@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32;
 import java.util.zip.Deflater;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the gzip format (RFC 1952) around the JDK's zlib. */
 final class GzipEncoder implements StreamEncoder {
@@ -14,12 +15,19 @@ final class GzipEncoder implements StreamEncoder {
     /** Deflate, without a name or a time, from Unix. */
     private static final byte[] HEADER = {0x1f, (byte) 0x8b, Deflater.DEFLATED, 0, 0, 0, 0, 0, 0, 3};
 
-    private final Deflater deflater;
+    private final int level;
     private final CRC32 checksum = new CRC32();
+
+    /** Null before the first input, and while suspended. */
+    private @Nullable Deflater deflater;
+
+    /** The length of the body so far, modulo 2^32. */
+    private int length;
+
     private boolean isStarted;
 
     GzipEncoder(int level) {
-        deflater = new Deflater(level, /* nowrap= */ true);
+        this.level = level;
     }
 
     @Override
@@ -28,38 +36,53 @@ final class GzipEncoder implements StreamEncoder {
             output.writeBytes(HEADER);
             isStarted = true;
         }
+        if (deflater == null) {
+            deflater = new Deflater(level, /* nowrap= */ true);
+        }
+        length += input.remaining();
         int start = input.position();
         checksum.update(input);
         deflater.setInput(input.position(start));
         if (mode == Mode.FINISH) {
-            finish(output);
+            finish(deflater, output);
             return;
         }
         int flush = mode == Mode.FLUSH ? Deflater.SYNC_FLUSH : Deflater.NO_FLUSH;
         do {
-            deflate(output, flush);
+            deflate(deflater, output, flush);
         } while (input.hasRemaining() || !output.isWritable());
     }
 
-    private void finish(ByteBuf output) {
+    private void finish(Deflater deflater, ByteBuf output) {
         deflater.finish();
         while (!deflater.finished()) {
-            deflate(output, Deflater.NO_FLUSH);
+            deflate(deflater, output, Deflater.NO_FLUSH);
         }
-        output.writeIntLE((int) checksum.getValue()).writeIntLE((int) deflater.getBytesRead());
+        output.writeIntLE((int) checksum.getValue()).writeIntLE(length);
+        length = 0;
         deflater.reset();
         checksum.reset();
         isStarted = false;
     }
 
-    private void deflate(ByteBuf output, int flush) {
+    private static void deflate(Deflater deflater, ByteBuf output, int flush) {
         output.ensureWritable(MIN_OUTPUT_BYTES);
         int written = deflater.deflate(output.internalNioBuffer(output.writerIndex(), output.writableBytes()), flush);
         output.writerIndex(output.writerIndex() + written);
     }
 
+    /** A flush ends a block at a byte's boundary, and the blocks of a new deflater may follow it. */
+    @Override
+    public boolean suspend() {
+        close();
+        return true;
+    }
+
     @Override
     public void close() {
-        deflater.end();
+        if (deflater != null) {
+            deflater.end();
+            deflater = null;
+        }
     }
 }

@@ -18,6 +18,11 @@ interface StreamEncoder {
     /** Consumes all of {@code input}, and appends the output to {@code output}, which grows as needed. */
     void encode(ByteBuffer input, Mode mode, ByteBuf output);
 
+    /** After a flush, frees the native memory until the next input. Returns false if the format cannot continue so. */
+    default boolean suspend() {
+        return false;
+    }
+
     /** Frees the native memory. */
     void close();
 }

@@ -75,13 +75,13 @@ public record FilterRow(String host, String route, boolean inherited, RouteStats
         List<FilterRow> rows = new ArrayList<>();
         for (HostConfig host : configuration.hosts()) {
             for (RouteConfig route : host.routes()) {
+                RouteStats counted =
+                        stats.routes().getOrDefault(host.id(), Map.of()).getOrDefault(route.name(), UNUSED);
                 if (route.filter(type.settingsType())
-                        .filter(settings -> !settings.equals(type.whenOff()))
-                        .isPresent()) {
-                    String name = host.id();
-                    Map<String, RouteStats> counted = stats.routes().getOrDefault(name, Map.of());
+                        .map(settings -> !settings.equals(type.whenOff()))
+                        .orElseGet(() -> type.hasActed(counted))) {
                     boolean inherited = route.inheritedFilters().contains(type.key());
-                    rows.add(new FilterRow(name, route.name(), inherited, counted.getOrDefault(route.name(), UNUSED)));
+                    rows.add(new FilterRow(host.id(), route.name(), inherited, counted));
                 }
             }
         }

@@ -3,6 +3,7 @@ package io.headgate.configuration.filter.spi;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.yaml.YamlValue;
 import io.headgate.proxy.filter.HttpFilter;
+import io.headgate.proxy.stats.RouteStats;
 import io.headgate.telemetry.StatusColumn;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,11 @@ public non-sealed interface RouteFilterType<S extends Record> extends FilterType
     /** Returns the factory for the routes of a configuration. By default, each route with the key gets a filter. */
     default FilterProvider.Factory factory(Configuration configuration) {
         return (_, route) -> route.filter(settingsType()).map(this::compile).orElse(null);
+    }
+
+    /** Returns whether a route without the key has used the feature by default, and so gets a status row too. */
+    default boolean hasActed(RouteStats counters) {
+        return false;
     }
 
     /** Returns the status columns and metrics of each route that has the key, apart from its host and name. */

@@ -33,7 +33,8 @@ final class CompressedBodyTest {
     private final EncoderPool pool = new EncoderPool(Runnable::run, shared);
 
     private CompressedBody body(Encoding encoding) {
-        return new CompressedBody(encoding, Objects.requireNonNull(pool.acquire(encoding)), pool, (_, _) -> {});
+        return new CompressedBody(
+                encoding, Objects.requireNonNull(pool.acquire(encoding, /* isStreamed= */ true)), pool, (_, _) -> {});
     }
 
     private static byte[] transform(CompressedBody body, byte[] input, Mode mode) {
@@ -116,21 +117,21 @@ final class CompressedBodyTest {
     @Test
     void thePoolBoundsItsMemoryAndReusesFinishedEncoders() {
         var encoding = new Encoding(ContentCoding.ZSTD, 3);
-        StreamEncoder first = Objects.requireNonNull(pool.acquire(encoding));
+        StreamEncoder first = Objects.requireNonNull(pool.acquire(encoding, /* isStreamed= */ true));
         List<CompressedBody> others = new ArrayList<>();
         for (int i = 1; i < 32; i++) {
             others.add(body(encoding));
         }
-        assertThat(pool.acquire(encoding)).isNull();
+        assertThat(pool.acquire(encoding, /* isStreamed= */ true)).isNull();
 
-        assertThat(new EncoderPool(Runnable::run, shared).acquire(encoding))
+        assertThat(new EncoderPool(Runnable::run, shared).acquire(encoding, /* isStreamed= */ true))
                 .as("on another worker")
                 .isNull();
         pool.recycle(encoding, first);
-        assertThat(pool.acquire(encoding)).isSameAs(first);
+        assertThat(pool.acquire(encoding, /* isStreamed= */ true)).isSameAs(first);
         others.removeLast().close();
         others.add(body(encoding));
-        assertThat(pool.acquire(encoding)).isNull();
+        assertThat(pool.acquire(encoding, /* isStreamed= */ true)).isNull();
 
         others.forEach(CompressedBody::close);
         pool.discard(encoding, first);
@@ -143,15 +144,15 @@ final class CompressedBodyTest {
         var largest = new Encoding(ContentCoding.BROTLI, 9);
         List<StreamEncoder> active = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
-            active.add(Objects.requireNonNull(small.acquire(usual)));
-            assertThat(small.acquire(largest)).isNull();
+            active.add(Objects.requireNonNull(small.acquire(usual, /* isStreamed= */ true)));
+            assertThat(small.acquire(largest, /* isStreamed= */ true)).isNull();
         }
-        assertThat(small.acquire(usual)).isNull();
+        assertThat(small.acquire(usual, /* isStreamed= */ true)).isNull();
         active.forEach(encoder -> small.discard(usual, encoder));
 
-        StreamEncoder alone = Objects.requireNonNull(small.acquire(largest));
-        assertThat(small.acquire(largest)).isNull();
-        assertThat(small.acquire(usual)).isNull();
+        StreamEncoder alone = Objects.requireNonNull(small.acquire(largest, /* isStreamed= */ true));
+        assertThat(small.acquire(largest, /* isStreamed= */ true)).isNull();
+        assertThat(small.acquire(usual, /* isStreamed= */ true)).isNull();
         small.discard(largest, alone);
     }
 
@@ -163,11 +164,11 @@ final class CompressedBodyTest {
         // Forty fit.
         for (int i = 0; i < 41; i++) {
             workers.add(new EncoderPool(Runnable::run, shared));
-            encoders.add(Objects.requireNonNull(workers.getLast().acquire(encoding)));
+            encoders.add(Objects.requireNonNull(workers.getLast().acquire(encoding, /* isStreamed= */ true)));
             workers.getLast().recycle(encoding, encoders.getLast());
         }
         for (int i = 40; i >= 0; i--) {
-            StreamEncoder again = Objects.requireNonNull(workers.get(i).acquire(encoding));
+            StreamEncoder again = Objects.requireNonNull(workers.get(i).acquire(encoding, /* isStreamed= */ true));
             assertThat(again.equals(encoders.get(i)))
                     .as("worker %d kept its encoder", i)
                     .isEqualTo(i > 0);

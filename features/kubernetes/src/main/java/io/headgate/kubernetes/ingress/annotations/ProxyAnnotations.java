@@ -75,7 +75,7 @@ record ProxyAnnotations(
             request = true;
         }
         boolean response = reader.read(PROXY_BUFFERING, false, ProxyAnnotations::isOn);
-        return request != null || response ? new BufferPolicy(request, response) : null;
+        return request != null || response ? new BufferPolicy(request, response ? true : null) : null;
     }
 
     private static boolean isOn(AnnotationValue value) {

@@ -1,0 +1,34 @@
+package io.headgate.proxy.memory;
+
+/** How short of memory a node is. Each level also does what the earlier ones do. The ordinal is a metric's value. */
+public enum MemoryPressure {
+    NONE(0, "nothing"),
+    SHRINK(75, "caches and idle encoders shrink"),
+    NARROW(80, "buffers and flow-control windows are narrowed"),
+    SLOW(85, "transfers slow down, and idle connections are closed"),
+    REJECT(90, "large transfers are rejected with 503"),
+    CLOSE(95, "the newest slow transfers are closed, and layer 4 refuses new clients"),
+    FULL(100, "all new connections and requests are rejected");
+
+    private final int percent;
+    private final String effect;
+
+    MemoryPressure(int percent, String effect) {
+        this.percent = percent;
+        this.effect = effect;
+    }
+
+    /** Returns the use at which this level begins, as a percentage of the capacity. */
+    public int percent() {
+        return percent;
+    }
+
+    /** Describes what this level adds to the earlier ones, for operators. */
+    public String effect() {
+        return effect;
+    }
+
+    public boolean isAtLeast(MemoryPressure level) {
+        return compareTo(level) >= 0;
+    }
+}
