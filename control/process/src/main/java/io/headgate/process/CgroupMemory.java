@@ -10,8 +10,9 @@ import java.util.StringTokenizer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the memory limits of this process's cgroups, and how much of them the kernel cannot reclaim. Just below a limit,
- * the kernel keeps dropping the pages of running code, so that every process stalls long before one is killed. Immutable.
+ * Reads the memory limits of this process's cgroups, and how much of them the kernel cannot reclaim. Just below a
+ * limit, the kernel keeps dropping the pages of running code, so that every process stalls long before one is killed.
+ * Immutable.
  */
 final class CgroupMemory {
     /** The least that the code of two Java processes and the kernel's own objects need. */
@@ -111,7 +112,7 @@ final class CgroupMemory {
         return limits.isEmpty() ? 0 : limits.getFirst().socketBytes();
     }
 
-    /** Describes a limit that {@code moreBytes} would nearly reach. Returns null if there is none, or free swap space. */
+    /** Describes a limit that {@code moreBytes} would nearly reach. Null if there is none, or free swap space. */
     @Nullable
     String shortage(long moreBytes) {
         for (Limit limit : limits) {

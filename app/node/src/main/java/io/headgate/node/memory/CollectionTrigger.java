@@ -11,7 +11,7 @@ final class CollectionTrigger {
     /** With the serial collector, each collection pauses the node. */
     private static final long MIN_INTERVAL_NANOS = 5_000_000_000L;
 
-    /** The growth of the old generation, or the released reservations, worth a collection: this fraction of the heap. */
+    /** A collection is worth its pause if this fraction of the heap has been promoted, or released by traffic. */
     private static final int GAIN_DIVISOR = 16;
 
     private boolean hasCollected;

@@ -41,7 +41,7 @@ public final class SharedResources {
         return memory;
     }
 
-    /** Applies a measurement to the account, and has caches evict what they may no longer keep. One thread at a time. */
+    /** Applies a measurement, and has caches evict what they may no longer keep. One thread at a time. */
     public void update(MemoryReading reading, long nowNanos) {
         if (memory.update(reading, nowNanos)) {
             for (WeakReference<Object> reference : objects.values()) {

@@ -95,7 +95,7 @@ public final class TransferBuffers {
         return channel.isWritable();
     }
 
-    /** Returns the memory behind a channel that is not writable, or 0. File regions count in its queue, but take none. */
+    /** Estimates the memory behind an unwritable channel, or returns 0. A queued file region takes none. */
     public static long backlogBytes(Channel channel) {
         return channel.isWritable()
                 ? 0

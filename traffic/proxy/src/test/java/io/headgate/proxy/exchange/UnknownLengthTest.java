@@ -44,7 +44,7 @@ final class UnknownLengthTest {
     UnknownLengthTest() throws IOException {}
 
     private void serve() throws IOException {
-        proxy.serve(SnapshotBuilder.to(endpoint).measuringBodies());
+        proxy.serve(SnapshotBuilder.to(endpoint).bufferingByDefault());
     }
 
     private static String chunks(String data) {

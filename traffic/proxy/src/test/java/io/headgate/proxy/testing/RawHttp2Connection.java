@@ -92,7 +92,7 @@ public final class RawHttp2Connection implements AutoCloseable {
     }
 
     /** A server that has read the preface and said its settings. */
-    static RawHttp2Connection server(Socket accepted, int... settings) throws IOException {
+    public static RawHttp2Connection server(Socket accepted, int... settings) throws IOException {
         RawHttp2Connection wire = silentServer(accepted);
         wire.sendSettings(settings);
         return wire;

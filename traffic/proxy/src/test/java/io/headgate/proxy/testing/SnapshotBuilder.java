@@ -82,7 +82,7 @@ public final class SnapshotBuilder {
     private boolean proxyProtocol;
     private boolean dropsUnderscores;
     private @Nullable RouteTracing tracing;
-    private boolean measuresBodies;
+    private boolean buffersByDefault;
     private Map<Integer, RouteAction.Respond> errorPages = Map.of();
     private RouteAction.@Nullable Redirect redirect;
     private final Map<String, HostTls> hostTls = new HashMap<>(Map.of("*", HostTls.NONE));
@@ -333,8 +333,8 @@ public final class SnapshotBuilder {
         return this;
     }
 
-    public SnapshotBuilder measuringBodies() {
-        measuresBodies = true;
+    public SnapshotBuilder bufferingByDefault() {
+        buffersByDefault = true;
         return this;
     }
 
@@ -367,8 +367,8 @@ public final class SnapshotBuilder {
                 Route.Options.DEFAULT.tunnelTimeout(),
                 /* tie= */ null,
                 tracing,
-                measuresBodies,
-                /* mayBufferResponse= */ measuresBodies);
+                buffersByDefault,
+                buffersByDefault);
         return Map.entry(
                 new RouteMatch(special.path(), Set.of(), List.of(), List.of()),
                 route.withFilters(filters).withOptions(options));

@@ -94,7 +94,7 @@ final class EncoderPool {
         return null;
     }
 
-    /** Frees the memory of a flushed encoder if that is scarce and its coding allows it. {@link #resume} must follow. */
+    /** Frees a flushed encoder's memory if that is scarce and its coding allows it. {@link #resume} must follow. */
     boolean suspend(Encoding encoding, StreamEncoder encoder) {
         boolean isScarce = memory.isAtLeast(MemoryPressure.SHRINK) || activeBytes.used() > 2 * maxActiveBytes;
         if (isScarce && encoder.suspend()) {

@@ -1,5 +1,7 @@
 package io.headgate.configuration.filter.compress;
 
+import io.headgate.proxy.memory.MemoryReading;
+import io.headgate.proxy.memory.MemoryUse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.aayushatharva.brotli4j.decoder.BrotliInputStream;
@@ -174,5 +176,42 @@ final class CompressedBodyTest {
                     .isEqualTo(i > 0);
             workers.get(i).discard(encoding, again);
         }
+    }
+
+    @Test
+    void slowStreamsLeaveEncodersForCompleteBodiesAndForGzip() {
+        var zstd = new Encoding(ContentCoding.ZSTD, 3);
+        List<CompressedBody> streams = new ArrayList<>();
+        for (int i = 0; i < 32; i++) {
+            streams.add(body(zstd));
+        }
+        assertThat(pool.acquire(zstd, /* isStreamed= */ true)).isNull();
+        pool.discard(zstd, Objects.requireNonNull(pool.acquire(zstd, /* isStreamed= */ false)));
+        for (int i = 0; i < 2000; i++) {
+            streams.add(body(new Encoding(ContentCoding.GZIP, 5)));
+            transform(streams.getLast(), new byte[] {1}, Mode.FLUSH);
+        }
+        assertThat(shared.memory().reservedBytes(MemoryUse.ENCODERS)).isLessThanOrEqualTo(2L * EncoderPool.MAX_ACTIVE_BYTES);
+        streams.forEach(CompressedBody::close);
+        assertThat(shared.memory().reservedBytes()).isZero();
+    }
+
+    @Test
+    void aGzipStreamThatGivesUpItsEncoderAtEachFlushIsOneValidMember() throws IOException {
+        var unused = new MemoryReading.Ceiling(0, 1 << 30);
+        shared.memory().add(MemoryUse.QUEUES, 1 << 29);
+        shared.update(new MemoryReading(1 << 30, new MemoryReading.Ceiling(1 << 30, 1 << 30), unused, unused), 0);
+        var random = new Random(1);
+        CompressedBody body = body(new Encoding(ContentCoding.GZIP, 5));
+        var plain = new ByteArrayOutputStream();
+        var encoded = new ByteArrayOutputStream();
+        for (int i = 0; i < 20; i++) {
+            byte[] part = part(random);
+            plain.writeBytes(part);
+            encoded.writeBytes(transform(body, part, Mode.FLUSH));
+            assertThat(shared.memory().reservedBytes(MemoryUse.ENCODERS)).isZero();
+        }
+        encoded.writeBytes(transform(body, new byte[0], Mode.FINISH));
+        assertThat(decoder(ContentCoding.GZIP, encoded.toByteArray()).readAllBytes()).isEqualTo(plain.toByteArray());
     }
 }
