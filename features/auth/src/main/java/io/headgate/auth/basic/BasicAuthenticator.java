@@ -24,8 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import org.apache.commons.codec.digest.HmacAlgorithms;
 import org.apache.commons.codec.digest.HmacUtils;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +35,7 @@ public final class BasicAuthenticator implements Authenticator {
 
     private final BasicAuthConfig config;
     private final InstantSource clock;
-    private final Executor hashing;
+    private final HashingPool hashing;
     private final AuthDecision required;
     private final AuthDecision invalid;
 
@@ -69,7 +67,7 @@ public final class BasicAuthenticator implements Authenticator {
         this(config, services.clock(), HashingPool.SHARED);
     }
 
-    BasicAuthenticator(BasicAuthConfig config, InstantSource clock, Executor hashing) {
+    BasicAuthenticator(BasicAuthConfig config, InstantSource clock, HashingPool hashing) {
         this.config = config;
         this.clock = clock;
         this.hashing = hashing;
@@ -95,10 +93,10 @@ public final class BasicAuthenticator implements Authenticator {
     @Override
     public AuthDecision check(FilterContext request) {
         // Several lines are joined by a comma, which is not base64: an endpoint never gets an unverified second one.
-        return check(RequestHeaderLookup.value(request.head(), "authorization"));
+        return check(RequestHeaderLookup.value(request.head(), "authorization"), request.clientAddress());
     }
 
-    AuthDecision check(@Nullable String authorization) {
+    AuthDecision check(@Nullable String authorization, byte[] clientAddress) {
         if (authorization == null || !BasicCredentials.isBasic(authorization)) {
             return required;
         }
@@ -112,10 +110,10 @@ public final class BasicAuthenticator implements Authenticator {
         if (success != null && MessageDigest.isEqual(digest, success.passwordDigest())) {
             return success.decision();
         }
-        return enqueue(credentials, digest);
+        return enqueue(credentials, digest, clientAddress);
     }
 
-    private AuthDecision enqueue(BasicCredentials credentials, byte[] digest) {
+    private AuthDecision enqueue(BasicCredentials credentials, byte[] digest, byte[] clientAddress) {
         String key = new String(digest, ISO_8859_1);
         var decision = new CompletableFuture<AuthDecision>();
         CompletableFuture<AuthDecision> shared = inFlight.putIfAbsent(key, decision);
@@ -123,17 +121,16 @@ public final class BasicAuthenticator implements Authenticator {
             return new AuthDecision.Pending(shared.minimalCompletionStage(), TIMEOUT);
         }
         Instant deadline = clock.instant().plus(HashingPool.MAX_WAIT);
-        try {
-            hashing.execute(() -> {
-                AuthDecision result = AuthDecision.UNAVAILABLE;
-                try {
-                    result = clock.instant().isAfter(deadline) ? AuthDecision.OVERLOADED : verify(credentials, digest);
-                } finally {
-                    inFlight.remove(key);
-                    decision.complete(result);
-                }
-            });
-        } catch (RejectedExecutionException _) {
+        boolean isQueued = hashing.offer(clientAddress, () -> {
+            AuthDecision result = AuthDecision.UNAVAILABLE;
+            try {
+                result = clock.instant().isAfter(deadline) ? AuthDecision.OVERLOADED : verify(credentials, digest);
+            } finally {
+                inFlight.remove(key);
+                decision.complete(result);
+            }
+        });
+        if (!isQueued) {
             inFlight.remove(key);
             decision.complete(AuthDecision.OVERLOADED);
             return AuthDecision.OVERLOADED;

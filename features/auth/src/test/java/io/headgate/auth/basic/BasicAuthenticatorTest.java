@@ -5,16 +5,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.auth.spi.AuthDecision;
+import io.headgate.base.task.FairQueue;
 import io.headgate.configuration.auth.BasicAuthConfig;
 import io.headgate.configuration.auth.PasswordHash;
 import io.headgate.configuration.auth.PasswordHash.Scheme;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Queue;
-import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 
 final class BasicAuthenticatorTest {
@@ -30,16 +31,18 @@ final class BasicAuthenticatorTest {
 
     private BasicAuthenticator authenticator(Map<String, PasswordHash> users) {
         var config = new BasicAuthConfig("staff", Path.of("users"), users, "Staff", null, false);
-        return new BasicAuthenticator(config, () -> now, task -> {
-            if (queue.size() == MAX_QUEUED) {
-                throw new RejectedExecutionException();
-            }
-            queue.add(task);
-        });
+        return new BasicAuthenticator(
+                config, () -> now, new HashingPool(queue::add, new FairQueue(MAX_QUEUED, 3 * MAX_QUEUED)));
     }
 
     private AuthDecision check(String credentials) {
-        return authenticator.check("Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8)));
+        return check(credentials, "192.0.2.1");
+    }
+
+    private AuthDecision check(String credentials, String client) {
+        return authenticator.check(
+                "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8)),
+                InetAddress.ofLiteral(client).getAddress());
     }
 
     /** Runs the queued tasks, and returns the result of a decision that must be pending. */
@@ -87,6 +90,38 @@ final class BasicAuthenticatorTest {
     }
 
     @Test
+    void aFloodFromOneAddressDelaysTheLoginFromAnotherByOneHash() {
+        check("eve:1");
+        check("eve:2");
+        assertThat(check("eve:3")).isEqualTo(AuthDecision.OVERLOADED);
+
+        var login = (AuthDecision.Pending) check("ada:pw", "192.0.2.2");
+        queue.remove().run();
+        queue.remove().run();
+
+        assertThat(login.decision().toCompletableFuture())
+                .isCompletedWithValueMatching(AuthDecision.Allow.class::isInstance);
+    }
+
+    @Test
+    void anIpv6NetworkCountsAsOneClient() {
+        check("eve:1", "2001:db8::1");
+        check("eve:2", "2001:db8::2");
+
+        assertThat(check("eve:3", "2001:db8::3")).isEqualTo(AuthDecision.OVERLOADED);
+        assertThat(check("eve:3", "2001:db8:0:1::3")).isInstanceOf(AuthDecision.Pending.class);
+    }
+
+    @Test
+    void theQueueOfAllAddressesIsBounded() {
+        for (int i = 0; i < 3 * MAX_QUEUED; i++) {
+            assertThat(check("eve:" + i, "192.0.2." + i)).isInstanceOf(AuthDecision.Pending.class);
+        }
+
+        assertThat(check("ada:pw", "192.0.2.100")).isEqualTo(AuthDecision.OVERLOADED);
+    }
+
+    @Test
     void aRequestThatHasWaitedTooLongIsNotHashed() {
         AuthDecision pending = check("ada:pw");
         now = now.plus(HashingPool.MAX_WAIT).plusMillis(1);
@@ -110,7 +145,7 @@ final class BasicAuthenticatorTest {
         authenticator = authenticator(Map.of("\uFFFD", new PasswordHash(Scheme.PLAIN, "{PLAIN}pw")));
         String header = "Basic " + Base64.getEncoder().encodeToString("\u00ff:pw".getBytes(ISO_8859_1));
 
-        assertThat(await(authenticator.check(header))).isInstanceOf(AuthDecision.Deny.class);
+        assertThat(await(authenticator.check(header, new byte[4]))).isInstanceOf(AuthDecision.Deny.class);
     }
 
     @Test

@@ -1,10 +1,9 @@
 package io.headgate.etcd.auth;
 
+import io.headgate.base.task.FairQueue;
 import io.headgate.store.Unavailable;
-import java.util.ArrayDeque;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,10 +20,8 @@ public final class HashingQueue implements AutoCloseable {
 
     private final int maxThreads;
 
-    /** The address whose turn is next comes first. No queue is empty. */
-    private final LinkedHashMap<String, ArrayDeque<Runnable>> waiting = new LinkedHashMap<>();
+    private final FairQueue waiting = new FairQueue(MAX_WAITING_PER_ADDRESS, MAX_WAITING);
 
-    private int waitingCount;
     private int threads;
     private boolean isClosed;
 
@@ -42,22 +39,23 @@ public final class HashingQueue implements AutoCloseable {
         if (isClosed) {
             return CompletableFuture.failedFuture(stopped());
         }
-        ArrayDeque<Runnable> own = waiting.get(address);
-        if (waitingCount >= MAX_WAITING || (own != null && own.size() >= MAX_WAITING_PER_ADDRESS)) {
+        try {
+            return CompletableFuture.supplyAsync(
+                    () -> {
+                        requireOpen();
+                        return task.get();
+                    },
+                    runnable -> enqueue(address, runnable));
+        } catch (RejectedExecutionException _) {
             return CompletableFuture.failedFuture(Unavailable.answer(
                     Unavailable.Reason.OVERLOADED, /* definite= */ true, "too many passwords are waiting"));
         }
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    requireOpen();
-                    return task.get();
-                },
-                runnable -> enqueue(address, runnable));
     }
 
     private synchronized void enqueue(String address, Runnable task) {
-        waiting.computeIfAbsent(address, _ -> new ArrayDeque<>()).add(task);
-        waitingCount++;
+        if (!waiting.offer(address, task)) {
+            throw new RejectedExecutionException();
+        }
         if (threads < maxThreads) {
             threads++;
             Thread.ofPlatform().name("etcd-passwords").daemon().start(this::work);
@@ -72,15 +70,9 @@ public final class HashingQueue implements AutoCloseable {
 
     /** Returns null if the calling thread is to exit. */
     private synchronized @Nullable Runnable next() {
-        Map.Entry<String, ArrayDeque<Runnable>> first = waiting.pollFirstEntry();
-        if (first == null) {
+        Runnable task = waiting.poll();
+        if (task == null) {
             threads--;
-            return null;
-        }
-        Runnable task = first.getValue().remove();
-        waitingCount--;
-        if (!first.getValue().isEmpty()) {
-            waiting.putLast(first.getKey(), first.getValue());
         }
         return task;
     }
