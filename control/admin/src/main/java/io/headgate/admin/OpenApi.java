@@ -225,7 +225,7 @@ public final class OpenApi {
             case ColumnValue.Count<?> _ -> schema(long.class, schemas);
             case ColumnValue.OptionalCount<?> _ -> orNull(true, schema(long.class, schemas));
             case ColumnValue.Decimal<?> _ -> schema(double.class, schemas);
-            case ColumnValue.Time<?> _ -> schema(Instant.class, schemas);
+            case ColumnValue.Time<?> _ -> orNull(true, schema(Instant.class, schemas));
             case ColumnValue.Items<?, ?>(var item, var _, var isOptional) ->
                 orNull(isOptional, schema(listOf(item), schemas));
             case ColumnValue.Fields<?> _ -> Map.of("type", "object", "additionalProperties", Map.of());
