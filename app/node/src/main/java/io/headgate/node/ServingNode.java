@@ -37,6 +37,7 @@ import io.headgate.node.kernel.KernelListeners;
 import io.headgate.node.sites.SitesComponent;
 import io.headgate.node.sql.SqlListener;
 import io.headgate.node.sql.SqlProblems;
+import io.headgate.node.stall.StallWatch;
 import io.headgate.node.stats.StatsComponent;
 import io.headgate.node.tables.NodeTables;
 import io.headgate.node.tail.TailComponent;
@@ -57,6 +58,7 @@ import io.headgate.systables.PeerQueryClient;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
 import io.headgate.tracing.node.TracingComponent;
+import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -86,6 +88,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
 
     // The components that are also used directly.
 
+    private final StallWatch stalls;
     private final DnsNode dns;
     private final PurgeComponent purges;
     private final SteeringComponent steering;
@@ -129,7 +132,9 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
         // revision that one of them does not serve yet.
         components = new NodeComponents(events);
         try {
-            // First, because other components send requests as soon as they commit.
+            // First, so that it closes last, and so that a stall precedes other reasons for being unready.
+            stalls = components.add(new StallWatch(this::eventLoops, this::publishStall, context.tasks(), events));
+            // Early, because other components send requests as soon as they commit.
             components.add(context.outboundProxy());
             // Early, so that it closes after the components that create spans.
             components.add(new TracingComponent(context, System.getenv()));
@@ -166,7 +171,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             sql = components.add(new SqlListener(
                     context.name(), tables::cancel, tables::engine, sqlProblems, events, context.tasks()));
             var console = components.add(new ConsoleComponent(context, tables, this::admin, cluster != null));
-            admin = components.add(new NodeAdmin(context, components, console, InstantSource.system()));
+            admin = components.add(new NodeAdmin(context, components, console, stalls, InstantSource.system()));
             components.add(new ConfigApi(context));
             components.add(new RolloutApi(context, components));
             components.add(new RoutingApi(proxy, cache::explain));
@@ -175,7 +180,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             components.add(new AccessLogComponent(proxy, context.tasks()));
             components.add(new FleetComponent(context));
             components.add(new SitesComponent(context, dns));
-            anycast = components.add(new AnycastComponent(context, admin::whyUnready));
+            anycast = components.add(new AnycastComponent(context, admin::whyUnready, stalls::unreadyReason));
             SharedConfigSource shared = context.shared();
             if (shared != null) {
                 components.add(new ImpactComponent(context, shared, dns::recentQueries));
@@ -186,6 +191,23 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             components.close();
             throw failed;
         }
+    }
+
+    private List<EventLoop> eventLoops() {
+        return Stream.concat(proxy.eventLoops().stream(), dns.eventLoops().stream())
+                .toList();
+    }
+
+    private void publishStall(boolean isStalled) {
+        SharedConfigSource shared = context.shared();
+        if (shared != null) {
+            shared.traffic().reportStall(isStalled);
+        }
+    }
+
+    /** Returns whether an event loop that serves clients is stalled. Any thread. */
+    boolean isStalled() {
+        return stalls.isStalled();
     }
 
     private boolean isReady() {

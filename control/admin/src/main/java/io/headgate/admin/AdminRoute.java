@@ -99,6 +99,11 @@ public record AdminRoute(
         return new AdminRoute(method, path, role, summary, parameters, body, answer, meaning, page);
     }
 
+    /** Returns the same route with another handler. */
+    public AdminRoute withPage(AdminServer.Page handler) {
+        return new AdminRoute(method, path, role, summary, parameters, body, answer, accepted, handler);
+    }
+
     /**
      * Reads a query.
      *

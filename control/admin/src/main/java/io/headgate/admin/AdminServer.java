@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -52,20 +53,33 @@ import org.slf4j.LoggerFactory;
 public final class AdminServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AdminServer.class);
 
+    private static final String MAX_CONNECTIONS = "jdk.httpserver.maxConnections";
+
+    /** The connections that requests in flight cannot occupy: 20 idle ones, and 10 for health probes. */
+    private static final int RESERVED_CONNECTIONS = 30;
+
     /**
      * The limits of the JDK's server, which has them for the whole process and reads them once. What was given on the
      * command line stays.
      */
     private static final Map<String, String> LIMITS = Map.of(
-            "jdk.httpserver.maxConnections", "100",
-            "sun.net.httpserver.maxIdleConnections", "20",
-            "sun.net.httpserver.idleInterval", "30",
-            "sun.net.httpserver.maxReqTime", "10",
-            "sun.net.httpserver.maxRspTime", "60",
-            "sun.net.httpserver.maxReqHeaders", "50",
-            "sun.net.httpserver.maxReqHeaderSize", "16384",
+            MAX_CONNECTIONS,
+            "100",
+            "sun.net.httpserver.maxIdleConnections",
+            "20",
+            "sun.net.httpserver.idleInterval",
+            "30",
+            "sun.net.httpserver.maxReqTime",
+            "10",
+            "sun.net.httpserver.maxRspTime",
+            "60",
+            "sun.net.httpserver.maxReqHeaders",
+            "50",
+            "sun.net.httpserver.maxReqHeaderSize",
+            "16384",
             // Not a limit: without it an answer waits 40 ms for the client's delayed acknowledgement.
-            "sun.net.httpserver.nodelay", "true");
+            "sun.net.httpserver.nodelay",
+            "true");
 
     static {
         limitHttpServers();
@@ -110,6 +124,9 @@ public final class AdminServer implements AutoCloseable {
     private final ExecutorService threads;
     /** Written by the configuring thread, read by all request threads. */
     private volatile AdminConfig config;
+
+    /** One permit for each request in flight, except for the routes without a role, which never wait. */
+    private final Semaphore inFlight = new Semaphore(maxInFlight());
 
     private boolean started;
 
@@ -191,13 +208,20 @@ public final class AdminServer implements AutoCloseable {
         private final int status;
         private final List<String> expected;
         private final String logged;
+        private final boolean isRetryable;
 
         public Refused(int status, String error, List<String> expected) {
-            this(status, error, expected, error);
+            this(status, error, expected, error, /* isRetryable= */ false);
         }
 
-        private Refused(int status, String error, List<String> expected, String logged) {
+        /** Returns a 503 with {@code Retry-After}, for a request that has had no effect. */
+        public static Refused retryLater(String error) {
+            return new Refused(503, error, List.of(), error, /* isRetryable= */ true);
+        }
+
+        private Refused(int status, String error, List<String> expected, String logged, boolean isRetryable) {
             super(error, null, false, false);
+            this.isRetryable = isRetryable;
             this.logged = logged;
             this.status = status;
             this.expected = List.copyOf(expected);
@@ -205,7 +229,7 @@ public final class AdminServer implements AutoCloseable {
 
         /** Returns the same refusal with another reason for the audit log, which every role can read. */
         public Refused loggedAs(String reason) {
-            return new Refused(status, String.valueOf(getMessage()), expected, reason);
+            return new Refused(status, String.valueOf(getMessage()), expected, reason, isRetryable);
         }
 
         public int status() {
@@ -428,7 +452,7 @@ public final class AdminServer implements AutoCloseable {
         String path = exchange.getRequestURI().getPath();
         try {
             if (console != null && (path.equals(AdminConsole.PATH) || path.startsWith(AdminConsole.PATH + "/"))) {
-                return console.serve(exchange, current, api);
+                return limited(() -> console.serve(exchange, current, api));
             }
             List<String> hosts = exchange.getRequestHeaders().getOrDefault("Host", List.of());
             if (current.tokens().isEmpty() && (hosts.size() != 1 || !isLoopbackHost(hosts.getFirst()))) {
@@ -436,19 +460,47 @@ public final class AdminServer implements AutoCloseable {
             }
             AdminRoute route = route(exchange);
             Caller caller = authorized(route, current, exchange);
-            return api.invoke(
+            Handler handler = () -> api.invoke(
                     route,
                     caller,
                     route.parameters(
                             UrlEncodedForm.decode(exchange.getRequestURI().getRawQuery())),
                     exchange.getRequestHeaders().getFirst("Accept"),
                     route.body() == null ? new byte[0] : body(exchange, MAX_BODY_BYTES));
+            return route.role() == null ? handler.answer() : limited(handler);
         } catch (Refused refused) {
             if (refused.status == 401) {
                 exchange.getResponseHeaders().set("WWW-Authenticate", "Bearer");
             }
+            if (refused.isRetryable) {
+                exchange.getResponseHeaders().set("Retry-After", "1");
+            }
             return refused.answer();
         }
+    }
+
+    @FunctionalInterface
+    private interface Handler {
+        Answer answer() throws IOException;
+    }
+
+    /** Requests that wait, as for a stalled event loop, must not take the connections that {@code /ready} needs. */
+    private Answer limited(Handler handler) throws IOException {
+        if (!inFlight.tryAcquire()) {
+            throw Refused.retryLater("too many admin requests are in flight");
+        }
+        try {
+            return handler.answer();
+        } finally {
+            inFlight.release();
+        }
+    }
+
+    private static int maxInFlight() {
+        int connections = Integer.getInteger(MAX_CONNECTIONS, 0);
+        return connections <= 0
+                ? Integer.MAX_VALUE
+                : Math.max(connections - RESERVED_CONNECTIONS, Math.ceilDiv(connections, 2));
     }
 
     /** Returns whether the value of a {@code Host} header names this machine without the help of DNS. */

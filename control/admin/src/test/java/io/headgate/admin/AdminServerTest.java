@@ -23,6 +23,8 @@ import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,6 +33,8 @@ import org.junit.jupiter.api.Test;
 class AdminServerTest {
     private final EventLog log = new EventLog(InstantSource.system());
     private final HttpClient client = HttpClient.newHttpClient();
+    private final Semaphore waiting = new Semaphore(0);
+    private final CountDownLatch release = new CountDownLatch(1);
     private final AdminServer server;
 
     AdminServerTest() throws IOException {
@@ -39,6 +43,12 @@ class AdminServerTest {
                 InheritedSockets.NONE,
                 List.of(
                         AdminRoute.get("/look", AdminRole.READ, "To look", null, _ -> Answer.json(200, "seen")),
+                        AdminRoute.get("/ready", null, "To probe", null, _ -> Answer.json(200, "ready")),
+                        AdminRoute.get("/wait", AdminRole.READ, "To wait", null, _ -> {
+                            waiting.release();
+                            release.await();
+                            return Answer.json(200, "over");
+                        }),
                         AdminRoute.post(
                                 "/change",
                                 AdminRole.OPERATE,
@@ -153,5 +163,23 @@ class AdminServerTest {
                 .filteredOn(event -> event.kind() == NodeEvent.Kind.ADMIN)
                 .extracting(NodeEvent::message)
                 .containsExactly("accepted admin tokens: ops (admin)");
+    }
+
+    @Test
+    void requestsThatWaitLeaveConnectionsForProbes() throws Exception {
+        HttpRequest wait = HttpRequest.newBuilder(URI.create(server.url() + "/wait"))
+                .header("Authorization", "Bearer ops")
+                .build();
+        try {
+            for (int i = 0; i < 70; i++) {
+                var _ = client.sendAsync(wait, BodyHandlers.discarding());
+                waiting.acquire();
+            }
+
+            assertThat(ask("ops", "GET", "/look")).isEqualTo(503);
+            assertThat(ask("", "GET", "/ready")).isEqualTo(200);
+        } finally {
+            release.countDown();
+        }
     }
 }

@@ -93,9 +93,17 @@ public interface NodeComponent extends AutoCloseable {
         return null;
     }
 
-    /** Returns this component's routes of the admin API. They exist whether or not the component is configured. */
+    /**
+     * Returns this component's routes of the admin API. They exist whether or not the component is configured. Until
+     * all components have committed the node's first configuration, the node responds to them with 503.
+     */
     default List<AdminRoute> adminRoutes() {
         return List.of();
+    }
+
+    /** Returns whether the admin routes use only the store, and so also work before the first configuration. */
+    default boolean hasStoreRoutesOnly() {
+        return false;
     }
 
     /** Handover, new process: receives the old process's sockets, before the first {@link #prepare}. */

@@ -6,11 +6,14 @@ import io.headgate.component.NodeComponent.Change;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The ordered list of a node's components, and the transaction that applies a configuration to all of them or to none.
@@ -19,6 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class NodeComponents implements Iterable<NodeComponent>, AutoCloseable {
     private final List<NodeComponent> components = new CopyOnWriteArrayList<>();
     private final EventLog events;
+    private final CountDownLatch started = new CountDownLatch(1);
 
     /** Prepares one component's part of a change. */
     @FunctionalInterface
@@ -79,6 +83,7 @@ public final class NodeComponents implements Iterable<NodeComponent>, AutoClosea
                 pending.removeFirst();
                 mustRestore = false;
             }
+            started.countDown();
         } catch (RuntimeException | Error bug) {
             if (mustRestore) {
                 undo(proxy::restore);
@@ -87,6 +92,11 @@ public final class NodeComponents implements Iterable<NodeComponent>, AutoClosea
         } finally {
             pending.reversed().forEach(change -> undo(change::abort));
         }
+    }
+
+    /** Waits until all components have committed a first change, and returns whether they have. Any thread. */
+    public boolean awaitStart(Duration timeout) throws InterruptedException {
+        return started.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** A step of a rollback that fails must not prevent the other steps, or hide the original failure. */

@@ -62,6 +62,7 @@ public final class FleetTraffic implements AutoCloseable {
     private volatile @Nullable HealthGossipNode gossip;
     private volatile Supplier<Set<String>> failingSites = Set::of;
     private volatile ServingGossip.Claim claim = new ServingGossip.Claim(ServingState.STARTING, List.of());
+    private volatile boolean isStalled;
     private volatile List<String> nameServers = List.of();
     private volatile List<String> deadPools = List.of();
     private volatile RevisionDrains drains = RevisionDrains.NONE;
@@ -171,7 +172,7 @@ public final class FleetTraffic implements AutoCloseable {
         InetSocketAddress address = node.gossip();
         if (address != null && gossip == null) {
             var joined = new HealthGossipNode(node.name(), address, secrets, proxy, presence, writers, events, tasks);
-            joined.claim(claim);
+            joined.claim(gossipedClaim());
             gossip = joined;
             joined.updatePeers();
             proxy.shareHealth(joined);
@@ -247,11 +248,34 @@ public final class FleetTraffic implements AutoCloseable {
         var next = new ServingGossip.Claim(state, configured.isEmpty() ? addresses.find(node.gossip()) : configured);
         if (!next.equals(claim)) {
             claim = next;
-            presence.update(nodes -> nodes.claim(next));
-            HealthGossipNode joined = gossip;
-            if (joined != null) {
-                joined.claim(next);
-            }
+            spreadClaim();
+        }
+    }
+
+    /**
+     * Publishes by gossip that the node does not serve while an event loop is stalled, so that DNS avoids it. Its
+     * report is unchanged: a rollout whose candidate causes the stall must not lose that node. Any thread.
+     */
+    public void reportStall(boolean isStalled) {
+        this.isStalled = isStalled;
+        spreadClaim();
+    }
+
+    private ServingGossip.Claim gossipedClaim() {
+        ServingGossip.Claim current = claim;
+        return isStalled ? new ServingGossip.Claim(ServingState.NOT_SERVING, current.addresses()) : current;
+    }
+
+    /** Repeats if another thread has changed the claim meanwhile, so that the newest one is passed on last. */
+    private void spreadClaim() {
+        ServingGossip.Claim next = gossipedClaim();
+        presence.update(nodes -> nodes.claim(next));
+        HealthGossipNode joined = gossip;
+        if (joined != null) {
+            joined.claim(next);
+        }
+        if (!next.equals(gossipedClaim())) {
+            spreadClaim();
         }
     }
 

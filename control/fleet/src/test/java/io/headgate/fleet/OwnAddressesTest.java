@@ -46,6 +46,10 @@ class OwnAddressesTest {
     }
 
     private NodeTraffic report(String bind, @Nullable InetSocketAddress gossip, IpAddress... configured) {
+        return serving(bind, gossip, configured).report();
+    }
+
+    private FleetTraffic serving(String bind, @Nullable InetSocketAddress gossip, IpAddress... configured) {
         var node = new NodeIdentity("a", "east", gossip, _ -> {
             throw new IOException("no store");
         });
@@ -61,7 +65,22 @@ class OwnAddressesTest {
             hosts: { "*": { routes: [{ respond: { status: 200 } }] } }
             """.formatted(bind));
         traffic.activated(COPY, read.configuration());
-        return traffic.report();
+        return traffic;
+    }
+
+    @Test
+    void aStalledNodeLeavesItsSiteWithoutChangingItsReport() {
+        FleetTraffic traffic = serving("192.0.2.1", /* gossip= */ null);
+        NodeTraffic report = traffic.report();
+        assertThat(traffic.availability().serving().get("east")).containsExactly("a");
+
+        traffic.reportStall(true);
+        traffic.maintain();
+        assertThat(traffic.availability().serving().get("east")).isNullOrEmpty();
+        assertThat(traffic.report()).isEqualTo(report);
+
+        traffic.reportStall(false);
+        assertThat(traffic.availability().serving().get("east")).containsExactly("a");
     }
 
     @Test

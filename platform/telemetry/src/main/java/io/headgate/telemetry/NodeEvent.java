@@ -78,6 +78,8 @@ public record NodeEvent(long id, Instant time, Kind kind, String message, Sequen
         DRILL,
         /** A limit refuses somebody all the time, or has too many keys. */
         LIMIT,
+        /** An event loop has stalled, or continues. */
+        STALL,
         /** Clients are refused, as the process may not open many more files. */
         DESCRIPTORS,
         /** A UDP listener has dropped datagrams. */

@@ -4,6 +4,7 @@ import io.headgate.autoscale.Autoscaler;
 import io.headgate.base.Json;
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.component.NodeComponent;
+import io.headgate.component.NodeComponents;
 import io.headgate.component.NodeContext;
 import io.headgate.component.OutboundProxyComponent;
 import io.headgate.component.config.NodeFile;
@@ -201,6 +202,10 @@ public final class RunningNode implements AutoCloseable {
                 var _ = rateLimits.limits().share();
             }
         }
+    }
+
+    public NodeComponents components() {
+        return node.components();
     }
 
     public InetSocketAddress adminAddress() {

@@ -166,6 +166,11 @@ public final class Proxy implements AutoCloseable {
         return transport;
     }
 
+    /** Returns the workers' event loops. Never blocks; any thread may call this. */
+    public List<EventLoop> eventLoops() {
+        return workers.stream().map(ProxyWorker::loop).toList();
+    }
+
     /** Returns the table of managed certificates and ACME challenges, which all listeners consult from then on. */
     public ManagedCertificates managedCertificates() {
         synchronized (certificatesLock) {

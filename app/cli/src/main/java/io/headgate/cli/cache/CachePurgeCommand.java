@@ -17,6 +17,7 @@ import io.headgate.cli.OutputOption;
 import io.headgate.cli.ProgressReporter;
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.TextFile;
+import io.headgate.node.api.NodeAdmin;
 import io.headgate.telemetry.DisplayText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -210,7 +211,7 @@ final class CachePurgeCommand implements Callable<Integer> {
             String body = Json.line(requests.get(i - 1));
             Reply reply = admin.post(PurgeApi.PURGE + "?timeout=0s", body);
             while (reply.status() == 503
-                    && reply.refusal().equals(PurgeApi.IN_HANDOVER)
+                    && List.of(PurgeApi.IN_HANDOVER, NodeAdmin.STARTING).contains(reply.refusal())
                     && deadlineNanos - System.nanoTime() > 0) {
                 Thread.sleep(HANDOVER_PAUSE);
                 reply = admin.post(PurgeApi.PURGE + "?timeout=0s", body);

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class AnycastComponent implements NodeComponent {
     private final NodeContext context;
     private final Supplier<@Nullable String> unreadyReason;
+    private final Supplier<@Nullable String> stall;
 
     /** Whether the previous process may still keep serving. */
     private boolean isSuccessor;
@@ -33,10 +34,15 @@ public final class AnycastComponent implements NodeComponent {
     /** The last section that the file has had. */
     private @Nullable AnycastConfig settings;
 
-    /** @param unreadyReason returns null if the node is ready; called by any thread */
-    public AnycastComponent(NodeContext context, Supplier<@Nullable String> unreadyReason) {
+    /**
+     * @param unreadyReason returns null if the node is ready; called by any thread
+     * @param stall likewise, returns null unless an event loop is stalled
+     */
+    public AnycastComponent(
+            NodeContext context, Supplier<@Nullable String> unreadyReason, Supplier<@Nullable String> stall) {
         this.context = context;
         this.unreadyReason = unreadyReason;
+        this.stall = stall;
         isSuccessor = context.isSuccessor();
     }
 
@@ -68,8 +74,8 @@ public final class AnycastComponent implements NodeComponent {
         }
         AnycastService running = service;
         if (running == null) {
-            running =
-                    new AnycastService(settings, active, isSuccessor, unreadyReason, context.tasks(), context.events());
+            running = new AnycastService(
+                    settings, active, isSuccessor, unreadyReason, stall, context.tasks(), context.events());
             service = running;
         }
         running.configure(settings, active);

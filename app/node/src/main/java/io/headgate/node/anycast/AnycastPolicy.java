@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only a cause that is specific to this node withdraws an address that it serves. The store, the health of endpoints
  * and the drain of a site are no inputs, because they would withdraw all nodes together. Readiness delays only the
- * first announcement for the same reason: a node that has been ready becomes unready only through shared data, such as
- * a first managed certificate in a fleet without sealing keys.
+ * first announcement for the same reason: a node that has been ready can become unready through shared data, such as a
+ * first managed certificate in a fleet without sealing keys. A stalled event loop is specific to the node.
  */
 final class AnycastPolicy {
     private enum Role {
@@ -36,12 +36,14 @@ final class AnycastPolicy {
      * @param active the configuration whose listeners accept
      * @param network null until the interfaces have been listed
      * @param unreadyReason null if the node is ready
+     * @param stall null unless an event loop is stalled
      */
     record Facts(
             List<InetAddress> addresses,
             Configuration active,
             @Nullable HostNetwork network,
-            @Nullable String unreadyReason) {}
+            @Nullable String unreadyReason,
+            @Nullable String stall) {}
 
     /**
      * The routes to send to BIRD.
@@ -87,6 +89,9 @@ final class AnycastPolicy {
         }
         if (role == Role.RELEASED) {
             return "another process serves";
+        }
+        if (facts.stall() != null) {
+            return facts.stall();
         }
         HostNetwork network = facts.network();
         if (!hasBeenReady || network == null) {

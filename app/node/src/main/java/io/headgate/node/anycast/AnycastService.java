@@ -39,6 +39,7 @@ final class AnycastService implements AutoCloseable {
 
     private final AnycastPolicy policy;
     private final Supplier<@Nullable String> unreadyReason;
+    private final Supplier<@Nullable String> stall;
     private final EventLog events;
     private final SupervisedTask renewal;
     private final SupervisedTask polling;
@@ -66,11 +67,13 @@ final class AnycastService implements AutoCloseable {
             Configuration active,
             boolean isSuccessor,
             Supplier<@Nullable String> unreadyReason,
+            Supplier<@Nullable String> stall,
             TaskSupervisor tasks,
             EventLog events) {
         this.settings = settings;
         this.active = active;
         this.unreadyReason = unreadyReason;
+        this.stall = stall;
         this.events = events;
         policy = new AnycastPolicy(isSuccessor);
         // A platform thread, because busy virtual threads would delay it until the routes expire.
@@ -121,7 +124,7 @@ final class AnycastService implements AutoCloseable {
     }
 
     private synchronized void step(@Nullable String unready) {
-        Decision decision = policy.step(new Facts(settings.addresses(), active, network, unready));
+        Decision decision = policy.step(new Facts(settings.addresses(), active, network, unready, stall.get()));
         Map<InetAddress, String> withheld = new HashMap<>(decision.withheld());
         if (network != null) {
             send(ipv4, network.ipv4(), decision, /* isIpv4= */ true, withheld);

@@ -191,6 +191,11 @@ public final class ConfigApi implements NodeComponent {
     }
 
     @Override
+    public boolean hasStoreRoutesOnly() {
+        return true;
+    }
+
+    @Override
     public List<AdminRoute> adminRoutes() {
         return List.of(
                 AdminRoute.get(

@@ -8,6 +8,7 @@ import io.headgate.admin.AdminRoute.Form;
 import io.headgate.admin.AdminRoute.Parameter;
 import io.headgate.admin.AdminServer;
 import io.headgate.admin.AdminServer.Answer;
+import io.headgate.admin.AdminServer.Refused;
 import io.headgate.admin.AdminServer.Request;
 import io.headgate.admin.CertificateExpiry;
 import io.headgate.admin.CertificateMonitor;
@@ -15,6 +16,7 @@ import io.headgate.admin.MetricsResponse;
 import io.headgate.admin.OpenApi;
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.component.NodeComponent;
+import io.headgate.component.NodeComponents;
 import io.headgate.component.NodeContext;
 import io.headgate.component.StatusRows;
 import io.headgate.component.config.EmbeddedMember;
@@ -29,6 +31,7 @@ import io.headgate.handover.HandoverClient;
 import io.headgate.member.MemberRow;
 import io.headgate.member.StoreMember;
 import io.headgate.member.backup.BackupRow;
+import io.headgate.node.stall.StallWatch;
 import io.headgate.node.status.NodeState;
 import io.headgate.node.status.NodeState.Phase;
 import io.headgate.node.status.NodeStatus;
@@ -63,6 +66,15 @@ import org.jspecify.annotations.Nullable;
  * counters.
  */
 public final class NodeAdmin implements NodeComponent, AdminEndpoint {
+    /** The error of a component's route before the first configuration. */
+    public static final String STARTING = "the node is starting: no configuration is active yet";
+
+    /**
+     * A request waits this long while the components commit the first configuration. A successor already shares the
+     * admin socket by then, and a handover should fail no request.
+     */
+    private static final Duration FIRST_COMMIT_TIMEOUT = Duration.ofSeconds(3);
+
     private static final Type EVENTS = OpenApi.listOf(OpenApi.rowOf(() -> EventRow.RELATION));
 
     /** A balancer asks {@code /ready} more often than this. */
@@ -72,7 +84,8 @@ public final class NodeAdmin implements NodeComponent, AdminEndpoint {
     private final Proxy proxy;
     private final @Nullable EmbeddedMember member;
     private final @Nullable SharedConfigSource shared;
-    private final Iterable<NodeComponent> components;
+    private final NodeComponents components;
+    private final StallWatch stalls;
     private final int workers;
     private final TaskSupervisor tasks;
     private final EventLog log;
@@ -97,7 +110,11 @@ public final class NodeAdmin implements NodeComponent, AdminEndpoint {
 
     /** @param components supply status rows and routes; the list may still grow until an address is bound */
     public NodeAdmin(
-            NodeContext context, Iterable<NodeComponent> components, AdminConsole console, InstantSource clock) {
+            NodeContext context,
+            NodeComponents components,
+            AdminConsole console,
+            StallWatch stalls,
+            InstantSource clock) {
         file = context.file();
         proxy = context.proxy();
         member = context.member();
@@ -106,6 +123,7 @@ public final class NodeAdmin implements NodeComponent, AdminEndpoint {
         tasks = context.tasks();
         log = context.events();
         this.components = components;
+        this.stalls = stalls;
         this.clock = clock;
         started = clock.instant();
         certificates = new CertificateMonitor(log, clock, context.tasks());
@@ -281,7 +299,11 @@ public final class NodeAdmin implements NodeComponent, AdminEndpoint {
                                         .map(EventRow.RELATION::json)
                                         .toList()),
                         Parameter.optional("since", Form.NUMBER, "Only events after this id."))));
-        components.forEach(component -> routes.addAll(component.adminRoutes()));
+        for (NodeComponent component : components) {
+            component
+                    .adminRoutes()
+                    .forEach(route -> routes.add(component.hasStoreRoutesOnly() ? route : afterStart(route)));
+        }
         routes.add(AdminRoute.get(
                 "/openapi.json",
                 AdminRole.READ,
@@ -289,6 +311,16 @@ public final class NodeAdmin implements NodeComponent, AdminEndpoint {
                 null,
                 _ -> Answer.json(200, OpenApi.document(BuildInfo.version(), routes))));
         return routes;
+    }
+
+    /** A component without its first configuration would report that its feature is not configured. */
+    private AdminRoute afterStart(AdminRoute route) {
+        return route.withPage(request -> {
+            if (!components.awaitStart(state.inForce() == null ? Duration.ZERO : FIRST_COMMIT_TIMEOUT)) {
+                throw Refused.retryLater(STARTING);
+            }
+            return route.page().answer(request);
+        });
     }
 
     private record Alive(String status) {}
@@ -365,8 +397,18 @@ public final class NodeAdmin implements NodeComponent, AdminEndpoint {
         });
     }
 
-    /** The node at this moment. Asks the event loops, so any thread but theirs. */
+    /**
+     * Returns the node's current status. Waits for the event loops, so any other thread may call this.
+     *
+     * @throws Refused if an event loop is stalled
+     */
     public NodeStatus status() {
+        return stalls.query(
+                this::collectStatus,
+                stall -> Refused.retryLater("the node's status is unavailable: " + stall + ". See its stall event."));
+    }
+
+    private NodeStatus collectStatus() {
         List<NodeEvent> events = log.since(0);
         NodeState now = state;
         NodeState.InForce active = now.inForce();

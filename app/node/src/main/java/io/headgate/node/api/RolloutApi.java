@@ -38,6 +38,11 @@ public final class RolloutApi implements NodeComponent {
     }
 
     @Override
+    public boolean hasStoreRoutesOnly() {
+        return !isStandalone;
+    }
+
+    @Override
     public List<AdminRoute> adminRoutes() {
         return List.of(
                 AdminRoute.get(

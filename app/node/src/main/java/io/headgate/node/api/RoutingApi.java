@@ -23,6 +23,7 @@ import io.headgate.proxy.route.ProxySnapshot;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -72,10 +73,7 @@ public final class RoutingApi implements NodeComponent {
     }
 
     private Answer explain(Request request) {
-        Active now = active;
-        if (now == null) {
-            throw new Refused(503, "no configuration is active yet", List.of());
-        }
+        Active now = Objects.requireNonNull(active);
         try {
             var explainer = new RequestExplainer(now.configuration, now.snapshot, proxy.recordedWriters(), cache);
             return Answer.json(200, explainer.explain(query(request.parameters())));

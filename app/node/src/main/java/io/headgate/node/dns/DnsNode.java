@@ -4,7 +4,6 @@ import static io.headgate.telemetry.EventLog.fields;
 import static java.util.Map.entry;
 
 import io.headgate.admin.AdminRoute;
-import io.headgate.admin.AdminServer;
 import io.headgate.base.ErrorText;
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.component.NodeComponent;
@@ -43,6 +42,7 @@ import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.proxy.upstream.Pool;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
+import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -325,14 +325,6 @@ public final class DnsNode implements NodeComponent {
             this.change = change;
         }
 
-        /** The admin endpoint of a starting node answers from here on. */
-        @Override
-        public void afterSwap() {
-            if (active == null) {
-                active = configuration;
-            }
-        }
-
         @Override
         public void commit() {
             Running before = running;
@@ -443,6 +435,12 @@ public final class DnsNode implements NodeComponent {
         return serving == null ? null : serving.server.recentQueries();
     }
 
+    /** Returns the server's event loops; empty without DNS. Never blocks. */
+    public List<EventLoop> eventLoops() {
+        Running serving = running;
+        return serving == null ? List.of() : serving.server.eventLoops();
+    }
+
     /** Returns the counters of each address; empty without DNS. */
     public Map<InetSocketAddress, DnsListenerStats> counters() {
         Running serving = running;
@@ -549,10 +547,7 @@ public final class DnsNode implements NodeComponent {
     }
 
     private DnsExplainer answers() {
-        Configuration configuration = active;
-        if (configuration == null) {
-            throw new AdminServer.Refused(503, "no configuration is active yet", List.of());
-        }
+        Configuration configuration = Objects.requireNonNull(active);
         return currentReport().answers(configuration);
     }
 

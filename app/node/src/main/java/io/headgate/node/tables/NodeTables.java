@@ -1,5 +1,6 @@
 package io.headgate.node.tables;
 
+import io.headgate.admin.AdminServer.Refused;
 import io.headgate.base.ErrorText;
 import io.headgate.base.HostName;
 import io.headgate.component.NodeComponent;
@@ -22,6 +23,7 @@ import io.headgate.pki.JdkClientTls;
 import io.headgate.pki.TrustedCas;
 import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlState;
 import io.headgate.sql.session.SqlEngine;
 import io.headgate.sql.session.SqlOptions;
 import io.headgate.sql.spi.SqlEnvironment;
@@ -261,7 +263,11 @@ public final class NodeTables implements NodeComponent {
         NodeStatus status = last != null && last.query.refersTo(query) ? last.status.get() : null;
         if (status == null) {
             long startNanos = System.nanoTime();
-            status = admin.get().status();
+            try {
+                status = admin.get().status();
+            } catch (Refused stalled) {
+                throw new SqlException(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, ErrorText.of(stalled));
+            }
             lastStatus = new QueriedStatus(new WeakReference<>(query), new WeakReference<>(status), startNanos);
         }
         return status;

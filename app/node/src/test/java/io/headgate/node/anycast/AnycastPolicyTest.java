@@ -35,11 +35,11 @@ final class AnycastPolicyTest {
     }
 
     private static Facts facts(@Nullable String unreadyReason) {
-        return new Facts(BOTH, WILDCARD, NETWORK, unreadyReason);
+        return new Facts(BOTH, WILDCARD, NETWORK, unreadyReason, /* stall= */ null);
     }
 
     private static Facts ready(List<InetAddress> addresses, Configuration active, HostNetwork network) {
-        return new Facts(addresses, active, network, /* unreadyReason= */ null);
+        return new Facts(addresses, active, network, /* unreadyReason= */ null, /* stall= */ null);
     }
 
     @Test
@@ -49,6 +49,17 @@ final class AnycastPolicyTest {
         assertThat(starting.withheld()).containsEntry(IPV4, "the node is not ready: warming up");
         assertThat(policy.step(facts(null)).announce()).isEqualTo(BOTH);
         assertThat(policy.step(facts("no sealing keys")).announce()).isEqualTo(BOTH);
+    }
+
+    @Test
+    void allAddressesAreWithdrawnWhileAnEventLoopIsStalled() {
+        assertThat(policy.step(facts(null)).announce()).isEqualTo(BOTH);
+
+        Decision stalled = policy.step(new Facts(BOTH, WILDCARD, NETWORK, "stalled", "stalled"));
+        assertThat(stalled.withdraw()).isEqualTo(BOTH);
+        assertThat(stalled.withheld()).containsEntry(IPV4, "stalled");
+
+        assertThat(policy.step(facts(null)).announce()).isEqualTo(BOTH);
     }
 
     @Test

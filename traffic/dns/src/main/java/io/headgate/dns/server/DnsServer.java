@@ -27,6 +27,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,6 +99,12 @@ public final class DnsServer implements AutoCloseable {
         tcpWorker = new DnsTcpWorker(tcpGroup.next(), answers, secret, recent, random.nextLong());
         tcpWorker.start();
         sockets = new DnsSockets(udpWorkers, tcpWorker, sharesPorts());
+    }
+
+    /** Returns the event loops for UDP and TCP. Never blocks. */
+    public List<EventLoop> eventLoops() {
+        return Stream.concat(udpWorkers.stream().map(DnsUdpWorker::loop), Stream.of(tcpWorker.loop()))
+                .toList();
     }
 
     /** What is answered from. */
