@@ -101,6 +101,14 @@ final class DebianPackageTest {
     }
 
     @Test
+    void theUnitRestartsAStalledNodeAfterAThreadDump() throws IOException {
+        String unit = Files.readString(MadePackages.ROOT.resolve("release/debian/headgate.service"));
+        assertThat(value(unit, "WatchdogSec")).isEqualTo("120");
+        assertThat(value(unit, "WatchdogSignal")).isEqualTo("SIGQUIT");
+        assertThat(value(unit, "Restart")).isEqualTo("on-failure");
+    }
+
+    @Test
     void quicheDoesNotRaiseTheRequiredGlibc() throws IOException {
         Path directory = Files.createDirectory(folder.resolve("quiche-checkout"));
         List<Path> binaries = List.of(

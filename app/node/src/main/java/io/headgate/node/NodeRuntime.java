@@ -42,6 +42,7 @@ import io.headgate.process.HandoverCoordinator;
 import io.headgate.process.HandoverRequestListener;
 import io.headgate.process.MaintenanceThread;
 import io.headgate.process.Signals;
+import io.headgate.process.SystemdWatchdog;
 import io.headgate.process.ThreadPriorities;
 import io.headgate.process.TransferGrace;
 import io.headgate.proxy.Proxy;
@@ -55,6 +56,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -84,6 +86,7 @@ public final class NodeRuntime {
     private final ControlQueue controlQueue;
     private final GracefulShutdown shutdown;
     private final SystemdNotifier systemd;
+    private final SystemdWatchdog watchdog;
     private final EventLog events;
     private final TaskSupervisor tasks = new TaskSupervisor();
     private final WarmUpComponent warmUp;
@@ -136,6 +139,7 @@ public final class NodeRuntime {
             ControlQueue controlQueue,
             GracefulShutdown shutdown,
             SystemdNotifier systemd,
+            SystemdWatchdog watchdog,
             EventLog events) {
         this.settings = settings;
         this.nodeConfig = nodeConfig;
@@ -146,6 +150,7 @@ public final class NodeRuntime {
         this.controlQueue = controlQueue;
         this.shutdown = shutdown;
         this.systemd = systemd;
+        this.watchdog = watchdog;
         this.events = events;
         outboundProxy = new OutboundProxyComponent(nodeConfig);
         warmUp = new WarmUpComponent(settings.warmUp(), settings.transport(), events);
@@ -162,6 +167,7 @@ public final class NodeRuntime {
         String site = settings.site();
         Path roundTrips = settings.roundTrips();
         ConfigSource source = fileSource();
+        requireTransport();
         if (HandoverClient.isWarmUpAllowed(System.getenv())) {
             // A signal that is meant for the old process, such as that of a log rotation, must not end this one.
             Signals.on("HUP", () -> controlQueue.give(Order.RELOAD));
@@ -205,6 +211,7 @@ public final class NodeRuntime {
             // Not in the list of ServingNode, because a successor warms up before that exists.
             serving.components().add(warmUp);
             Signals.on("USR1", () -> reopenLogs(serving));
+            watchdog.pauseWhile(serving::isStalled);
             shutdown.beforeHalt(autoscaler::killReplicas);
             if (shared != null) {
                 autoscaler.lookBy(shared::pollNow);
@@ -231,7 +238,7 @@ public final class NodeRuntime {
                     : awaitFirstConfiguration(configuration, nodeConfig, shared, serving, proxy);
             if (!hasBegun) {
                 if (predecessor != null) {
-                    predecessor.refuse(problems());
+                    predecessor.refuse(problems(events));
                 }
                 return CommandLine.ExitCode.SOFTWARE;
             }
@@ -271,6 +278,21 @@ public final class NodeRuntime {
                     () -> maintenance.runIfIdle(() -> refillInDrain(configuration)));
         }
         return CommandLine.ExitCode.OK;
+    }
+
+    /** A transport is unavailable if its native library cannot be loaded, for example from a full file system. */
+    private void requireTransport() throws IOException {
+        IoTransport transport = settings.transport();
+        synchronized (IoTransport.INIT_LOCK) {
+            String cause = transport.unavailability();
+            if (!cause.isEmpty()) {
+                throw new IOException("--transport " + transport.name().toLowerCase(Locale.ROOT) + ": " + cause);
+            }
+            Optional<String> fallback = transport.fallbackWarning();
+            if (fallback.isPresent() && HandoverClient.isNamed(System.getenv())) {
+                throw new IOException(fallback.get());
+            }
+        }
     }
 
     /** Opens the access logs again, after a rotation. Any thread; does not wait. */
@@ -417,8 +439,8 @@ public final class NodeRuntime {
         }
     }
 
-    /** Why this process serves nothing. */
-    private String problems() {
+    /** Returns the logged problems, one per line: the reason why a process has failed to start. */
+    public static String problems(EventLog events) {
         return events.since(0).stream()
                 .filter(event -> event.kind() == NodeEvent.Kind.PROBLEM)
                 .map(NodeEvent::message)

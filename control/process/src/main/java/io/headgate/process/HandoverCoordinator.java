@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -265,11 +266,24 @@ public final class HandoverCoordinator {
                 case SERVES -> new Input.Serves();
                 case HAS_ALL -> new Input.HasAll();
                 case HAS_MEMBER -> new Input.HasMember();
-                case REFUSES ->
-                    new Input.Failed("the new process refused to take over: " + String.join("; ", parcel.lines()));
+                case REFUSES -> new Input.Failed(refusal(parcel));
                 case SOCKETS, VERDICTS, KEYS, THAT_IS_ALL, SESSIONS, MEMBER, ALONE ->
                     new Input.Failed("the new process sent the unexpected message " + parcel.word());
             };
+        }
+
+        private static String refusal(Packet packet) {
+            return "the new process refused to take over: " + String.join("; ", packet.lines());
+        }
+
+        /** Returns the reason that the new process has sent with {@link HandoverClient#reportFailure}, or null. */
+        private @Nullable String reportedFailure() {
+            try (HandoverLink report = door == null ? null : door.accept(LOOK_AGAIN)) {
+                Packet packet = report == null ? null : report.receive(LOOK_AGAIN);
+                return packet != null && packet.word() == MessageType.REFUSES ? refusal(packet) : null;
+            } catch (IOException _) {
+                return null;
+            }
         }
 
         private static int format(Packet greeting) {
@@ -286,8 +300,10 @@ public final class HandoverCoordinator {
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
-            return "the new process exited" + how
-                    + " before it started serving. See this process's log for its output.";
+            return Objects.requireNonNullElse(
+                    reportedFailure(),
+                    "the new process exited" + how
+                            + " before it started serving. See this process's log for its output.");
         }
 
         /**

@@ -86,6 +86,16 @@ class HandoverCoordinatorTest {
         }
     }
 
+    /** A new process that fails after it has received the sockets, and has closed its link when it sends the reason. */
+    static final class FailsLate {
+        private FailsLate() {}
+
+        public static void main(String[] none) throws IOException {
+            Objects.requireNonNull(HandoverClient.of(System.getenv())).close();
+            HandoverClient.reportFailure(System.getenv(), "the disk is full");
+        }
+    }
+
     /** Writes down what it is told, and cannot open its member again either. */
     private static final class Node implements HandoverCoordinator.Node {
         final List<String> told = new ArrayList<>();
@@ -164,6 +174,15 @@ class HandoverCoordinatorTest {
                 new Node(), List.of("-c", "exit 7"), new EventLog(InstantSource.system()), manager);
 
         assertThat(succession.handOver(/* isWarmUpAllowed= */ true, _ -> {})).contains("with exit code 7");
+    }
+
+    @Test
+    void theReasonOfAProcessThatHasClosedItsLinkIsReported() throws IOException {
+        launch(FailsLate.class);
+        var coordinator = new HandoverCoordinator(
+                new Node(), List.of(), new EventLog(InstantSource.system()), SystemdNotifier.of(Map.of()));
+
+        assertThat(coordinator.handOver(/* isWarmUpAllowed= */ true, _ -> {})).endsWith("the disk is full");
     }
 
     @Test

@@ -55,7 +55,7 @@ class HandoverTest {
 
     @Test
     void noClientNoticesThatProcessesTakeOverFromOneAnother() throws Exception {
-        try (NodeProcess node = front.run(systemd.environment(), "--workers", "2");
+        try (NodeProcess node = front.run(systemd.environmentWithWatchdog(), "--workers", "2");
                 var clients = new ProxyClients(front.ports())) {
             clients.awaitMore(5);
             for (int i = 0; i < 2; i++) {
@@ -77,18 +77,39 @@ class HandoverTest {
 
             // systemd listens to the main process only, so that the order says who may have spoken.
             Await.until(
-                    () -> "a last word in " + systemd.heard(),
-                    () -> systemd.heard().size() == 7);
-            String newest = "MAINPID=" + node.now().pid() + "\nREADY=1\n";
-            assertThat(systemd.heard())
+                    () -> "a last word in " + systemd.heardWithoutPings(),
+                    () -> systemd.heardWithoutPings().size() == 7);
+            String newest = "MAINPID=" + node.now().pid() + "\nREADY=1\nWATCHDOG_USEC=0\n";
+            String ready = "READY=1\nWATCHDOG_USEC=400000\n";
+            assertThat(systemd.heardWithoutPings())
                     .satisfiesExactly(
-                            first -> assertThat(first).startsWith("READY=1\nSTATUS=4 listeners"),
+                            first -> assertThat(first).startsWith(ready + "STATUS=4 listeners"),
                             begun -> assertThat(begun).matches("RELOADING=1\nMONOTONIC_USEC=[0-9]+\nSTATUS=.*"),
                             named -> assertThat(named).startsWith("MAINPID="),
-                            itself -> assertThat(itself).startsWith("READY=1\n"),
+                            itself -> assertThat(itself).startsWith(ready),
                             begun -> assertThat(begun).startsWith("RELOADING=1\n"),
                             named -> assertThat(named).startsWith(newest),
-                            itself -> assertThat(itself).startsWith("READY=1\n"));
+                            itself -> assertThat(itself).startsWith(ready));
+            systemd.awaitPing();
+        }
+    }
+
+    @Test
+    void theCommandPrintsWhyTheNewProcessCannotStart() throws Exception {
+        Path temporary = Files.createDirectory(front.folder().resolve("tmp"));
+        try (NodeProcess node = front.run(Map.of("JAVA_TOOL_OPTIONS", "-Dio.netty.native.workdir=" + temporary))) {
+            // Netty creates a missing directory, but cannot unpack its libraries into a file.
+            Files.move(temporary, front.folder().resolve("moved"));
+            Files.createFile(temporary);
+
+            NodeProcess.Answer answer = node.handOver();
+
+            assertThat(answer.exitCode()).isOne();
+            assertThat(answer.err()).contains("epoll is unavailable", "Not a directory");
+            assertThat(node.said()).doesNotContain("internal error");
+
+            Files.writeString(front.folder().resolve("front.yaml"), "store: { endpoint: nowhere }");
+            assertThat(node.handOver().err()).contains("store.endpoint: unknown key");
         }
     }
 

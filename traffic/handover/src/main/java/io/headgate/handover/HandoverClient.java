@@ -227,6 +227,24 @@ public final class HandoverClient implements AutoCloseable {
 
     /** This process cannot take over. */
     public void refuse(String why) {
+        refuse(link, why);
+    }
+
+    /**
+     * Sends the old process the reason why this one exits, on a connection of its own, so that it works before {@link
+     * #of} and after {@link #close}. Does nothing unless a process is waiting for this one to take over.
+     */
+    public static void reportFailure(Map<String, String> environment, String why) {
+        if (isNamed(environment) && !why.isBlank()) {
+            try (HandoverLink link = HandoverLink.to(Path.of(environment.getOrDefault(VARIABLE, "")))) {
+                refuse(link, why);
+            } catch (IOException _) {
+                // The handover is over.
+            }
+        }
+    }
+
+    private static void refuse(HandoverLink link, String why) {
         try {
             String words = why.length() > MAX_WORDS ? why.substring(0, MAX_WORDS) : why;
             link.send(MessageType.REFUSES, words.lines().toList(), List.of());

@@ -33,6 +33,7 @@ import io.headgate.process.LibraryLog;
 import io.headgate.process.MaintenanceThread;
 import io.headgate.process.ServiceLoaderWarmup;
 import io.headgate.process.Signals;
+import io.headgate.process.SystemdWatchdog;
 import io.headgate.process.ThreadPriorities;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.telemetry.EventLog;
@@ -140,7 +141,28 @@ public final class RunCommand {
         return new CommandLine(spec);
     }
 
+    /** Runs the node. A successor that fails to start also sends the reason to {@code headgate handover}. */
     private int call() throws InterruptedException {
+        try {
+            int exitCode = start();
+            if (exitCode != CommandLine.ExitCode.OK) {
+                HandoverClient.reportFailure(System.getenv(), NodeRuntime.problems(events));
+            }
+            return exitCode;
+        } catch (RuntimeException | Error failure) {
+            HandoverClient.reportFailure(System.getenv(), ErrorText.of(failure));
+            throw failure;
+        }
+    }
+
+    /** Reports a failure that precedes the event log. */
+    private int fail(String... lines) {
+        int exitCode = CommandError.say(spec, lines);
+        HandoverClient.reportFailure(System.getenv(), String.join("\n", lines));
+        return exitCode;
+    }
+
+    private int start() throws InterruptedException {
         // The signal of a log rotation must not end a node that has no logs yet, or a witness.
         Signals.on("USR1", () -> {});
         ServiceLoaderWarmup.readJars();
@@ -169,8 +191,7 @@ public final class RunCommand {
                 warnings.forEach(new ConfigProblemLogger(file, events)::report);
             }
             case NodeFile.Result.Invalid(var problems) -> {
-                return CommandError.say(
-                        spec, problems.stream().map(ConfigProblem::toString).toArray(String[]::new));
+                return fail(problems.stream().map(ConfigProblem::toString).toArray(String[]::new));
             }
             case null -> {}
         }
@@ -182,14 +203,13 @@ public final class RunCommand {
                     spec.commandLine(), "--workers: " + workers + " (expected: 1.." + DefaultWorkers.MAX + ")");
         }
         if (isController && own != null && !own.atStart().isEdge()) {
-            return CommandError.say(
-                    spec, file + ": this node only hosts the store, so it cannot run with --kubernetes");
+            return fail(file + ": this node only hosts the store, so it cannot run with --kubernetes");
         }
         KubernetesSettings kubernetes;
         try {
             kubernetes = isController ? new KubernetesOptions.Reader(spec).settings() : null;
         } catch (IOException e) {
-            return CommandError.say(spec, "cannot access Kubernetes: " + ErrorText.of(e));
+            return fail("cannot access Kubernetes: " + ErrorText.of(e));
         }
         var settings = new NodeRuntime.Settings(
                 file,
@@ -203,7 +223,8 @@ public final class RunCommand {
                 warmUp(given),
                 spec.root().commandLine().getParseResult().originalArgs());
         // What is left to say belongs to the end, too, and has to come to one.
-        try (var end = new GracefulShutdown(manager, events);
+        try (var watchdog = new SystemdWatchdog(manager);
+                var end = new GracefulShutdown(manager, events);
                 var _ = new EventWriter(events, spec.commandLine().getErr(), logFormat);
                 var _ = HeapTrimmer.startForNode()) {
             LibraryLog.tellTo(events);
@@ -213,7 +234,7 @@ public final class RunCommand {
                         .reduction()
                         .ifPresent(message -> events.publish(NodeEvent.Kind.PROBLEM, message));
             }
-            return run(settings, own, end);
+            return run(settings, own, end, watchdog);
         } finally {
             LibraryLog.tellTo(null);
         }
@@ -225,7 +246,11 @@ public final class RunCommand {
         return new WarmUpSettings(given.matchedOptionValue("--warm-up", WarmUpSettings.DEFAULT.mode()), timeout);
     }
 
-    private int run(NodeRuntime.Settings settings, @Nullable NodeConfigWatcher own, GracefulShutdown end)
+    private int run(
+            NodeRuntime.Settings settings,
+            @Nullable NodeConfigWatcher own,
+            GracefulShutdown end,
+            SystemdWatchdog watchdog)
             throws InterruptedException {
         try (EmbeddedMember member = own == null ? null : member(own.atStart(), settings.data());
                 var _ = own == null || member != null
@@ -233,7 +258,7 @@ public final class RunCommand {
                         : MachineRenewal.start(own.atStart().store().credentials())) {
             return own != null && member != null && !own.atStart().isEdge()
                     ? keepStore(settings.file(), own, member, end)
-                    : new NodeRuntime(settings, own, member, orders, end, manager, events).run();
+                    : new NodeRuntime(settings, own, member, orders, end, manager, watchdog, events).run();
         } catch (IOException e) {
             events.publish(NodeEvent.Kind.PROBLEM, ErrorText.of(e));
             return CommandLine.ExitCode.SOFTWARE;

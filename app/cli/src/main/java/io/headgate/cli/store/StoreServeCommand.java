@@ -21,6 +21,7 @@ import io.headgate.process.HandoverCoordinator;
 import io.headgate.process.HandoverRequestListener;
 import io.headgate.process.HeapTrimmer;
 import io.headgate.process.Signals;
+import io.headgate.process.SystemdWatchdog;
 import io.headgate.process.ThreadPriorities;
 import io.headgate.store.MemberStatus;
 import io.headgate.telemetry.DisplayText;
@@ -151,7 +152,9 @@ final class StoreServeCommand {
         PrintWriter err = spec.commandLine().getErr();
         CountDownLatch stop = new CountDownLatch(1);
         EventLog events = new EventLog(InstantSource.system());
-        try (var served = new StandaloneMember(() -> start(err), admin(metrics), events, stop::countDown)) {
+        var manager = SystemdNotifier.of(System.getenv());
+        try (var _ = new SystemdWatchdog(manager);
+                var served = new StandaloneMember(() -> start(err), admin(metrics), events, stop::countDown)) {
             if (!open(served)) {
                 return CommandLine.ExitCode.SOFTWARE;
             }
@@ -162,7 +165,6 @@ final class StoreServeCommand {
             err.println("ready: " + ready);
             err.flush();
             ThreadPriorities.lowerCompilersSoon();
-            var manager = SystemdNotifier.of(System.getenv());
             manager.ready(ready);
             Signals.on("TERM", stop::countDown);
             Signals.on("INT", stop::countDown);
@@ -250,6 +252,7 @@ final class StoreServeCommand {
     private static int failed(PrintWriter err, String why) {
         err.println(DisplayText.text("headgate store serve: " + why));
         err.flush();
+        HandoverClient.reportFailure(System.getenv(), why);
         return CommandLine.ExitCode.SOFTWARE;
     }
 
