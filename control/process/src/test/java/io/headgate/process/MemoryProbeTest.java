@@ -49,9 +49,12 @@ final class MemoryProbeTest {
             memory.max,  512, 200, 288
             memory.max, 1024,   0, 864
             """)
-    void aCgroupCountsSocketsAndKeepsRoomForASuccessor(String file, long limit, long others, long capacity) throws IOException {
+    void aCgroupCountsSocketsAndKeepsRoomForASuccessor(String file, long limit, long others, long capacity)
+            throws IOException {
         write("mount/edge/" + file, limit * MIB + "\n");
-        write("mount/edge/memory.stat", "anon %d\nfile %d\nsock %d\n".formatted((100 + others) * MIB, 90 * MIB, 20 * MIB));
+        write(
+                "mount/edge/memory.stat",
+                "anon %d\nfile %d\nsock %d\n".formatted((100 + others) * MIB, 90 * MIB, 20 * MIB));
         MemorySample sample = probe(Long.MAX_VALUE).sample(System.nanoTime());
         assertThat(sample.reading().limitBytes()).isEqualTo(limit * MIB);
         assertThat(sample.reading().process()).isEqualTo(new Ceiling(120 * MIB, capacity * MIB));
@@ -61,7 +64,8 @@ final class MemoryProbeTest {
 
     @Test
     void withoutACgroupTheMachineOrMaxRamIsTheLimit() throws IOException {
-        assertThat(probe(256 * MIB).sample(System.nanoTime()).reading().process()).isEqualTo(new Ceiling(100 * MIB, 232 * MIB));
+        assertThat(probe(256 * MIB).sample(System.nanoTime()).reading().process())
+                .isEqualTo(new Ceiling(100 * MIB, 232 * MIB));
         available(500);
         MemorySample sample = probe(Long.MAX_VALUE).sample(System.nanoTime());
         assertThat(sample.reading().limitBytes()).isEqualTo(8192 * MIB);
@@ -72,6 +76,7 @@ final class MemoryProbeTest {
     void aLimitThatIsSetLaterApplies() throws IOException {
         MemoryProbe probe = probe(Long.MAX_VALUE);
         write("mount/edge/memory.max", 256 * MIB + "\n");
-        assertThat(probe.sample(System.nanoTime() + 11_000_000_000L).reading().limitBytes()).isEqualTo(256 * MIB);
+        assertThat(probe.sample(System.nanoTime() + 11_000_000_000L).reading().limitBytes())
+                .isEqualTo(256 * MIB);
     }
 }

@@ -28,7 +28,12 @@ final class PressureEpisodeTest {
             var log = new PressureLog(events);
             long second = 0;
             for (int level : new int[] {0, 1, 4, 0, 0, 4, 3, 0, 0, 0, 0, 0}) {
-                var row = new MemoryRow(256 * MIB, "process", new Ceiling(180 * MIB, 200 * MIB), MemoryPressure.values()[level], Map.of());
+                var row = new MemoryRow(
+                        256 * MIB,
+                        "process",
+                        new Ceiling(180 * MIB, 200 * MIB),
+                        MemoryPressure.values()[level],
+                        Map.of());
                 log.step(row, (second += 3) * SECOND);
             }
             assertThat(events.since(0))
@@ -47,8 +52,14 @@ final class PressureEpisodeTest {
         assertThat(trigger.isDue(sample(100, 60), 0, SECOND)).as("with room").isFalse();
         assertThat(trigger.isDue(sample(190, 60), 50 * MIB, 2 * SECOND)).isTrue();
         assertThat(trigger.isDue(sample(190, 30), 50 * MIB, 3 * SECOND)).isFalse();
-        assertThat(trigger.isDue(sample(190, 50), 50 * MIB, 4 * SECOND)).as("right after one").isFalse();
-        assertThat(trigger.isDue(sample(190, 31), 50 * MIB, 60 * SECOND)).as("without garbage").isFalse();
-        assertThat(trigger.isDue(sample(190, 31), 0, 61 * SECOND)).as("after the load").isTrue();
+        assertThat(trigger.isDue(sample(190, 50), 50 * MIB, 4 * SECOND))
+                .as("right after one")
+                .isFalse();
+        assertThat(trigger.isDue(sample(190, 31), 50 * MIB, 60 * SECOND))
+                .as("without garbage")
+                .isFalse();
+        assertThat(trigger.isDue(sample(190, 31), 0, 61 * SECOND))
+                .as("after the load")
+                .isTrue();
     }
 }

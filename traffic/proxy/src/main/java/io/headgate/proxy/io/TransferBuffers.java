@@ -53,7 +53,7 @@ public final class TransferBuffers {
      * Returns the value for {@code TCP_NOTSENT_LOWAT}, or 0 for the system's default. Without it, the kernel queues
      * megabytes for each slow receiver, and charges them to the cgroup. It does not limit the data in flight.
      */
-    public int maxUnsentBytes() {
+    public static int maxUnsentBytes(NodeMemory memory) {
         if (memory.isAtLeast(MemoryPressure.SLOW)) {
             return SMALL_BYTES;
         }
@@ -63,7 +63,7 @@ public final class TransferBuffers {
 
     /** Call it before the channel's first read. */
     void apply(Channel channel) {
-        int unsentBytes = maxUnsentBytes();
+        int unsentBytes = maxUnsentBytes(memory);
         channel.config().setWriteBufferWaterMark(unsentBytes == SMALL_BYTES ? SLOW_QUEUE : LARGE_QUEUE);
         channel.config().setRecvByteBufAllocator(reads);
         if (unsentBytes > 0) {
@@ -89,7 +89,7 @@ public final class TransferBuffers {
         if (wanted != current) {
             channel.config().setWriteBufferWaterMark(wanted);
             if (wanted == SLOW_QUEUE || current == SLOW_QUEUE) {
-                limitUnsent(channel, maxUnsentBytes());
+                limitUnsent(channel, maxUnsentBytes(memory));
             }
         }
         return channel.isWritable();

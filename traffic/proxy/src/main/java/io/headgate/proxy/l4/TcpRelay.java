@@ -8,7 +8,6 @@ import io.headgate.preamble.ProxyProtocolHeader;
 import io.headgate.proxy.io.TcpKeepAlive;
 import io.headgate.proxy.io.TcpSyscalls;
 import io.headgate.proxy.io.TimerWheel;
-import io.headgate.proxy.io.TransferBuffers;
 import io.headgate.proxy.memory.ConnectionMemory;
 import io.headgate.proxy.resolve.AddressSelector;
 import io.headgate.proxy.resolve.AddressSelector.AddressState;
@@ -144,19 +143,11 @@ public final class TcpRelay extends TimerWheel.Timer
         this.libc = libc;
         source = peer;
         memory = worker.memory().open(listener.kind(), this::shed);
-        client = TcpSocket.accepted(descriptor, libc, this);
+        client = TcpSocket.accepted(descriptor, libc, this, memory);
     }
 
     TcpWorkerListener listener() {
         return listener;
-    }
-
-    ConnectionMemory memory() {
-        return memory;
-    }
-
-    TransferBuffers buffers() {
-        return worker.buffers();
     }
 
     void start(long nowNanos) {
@@ -383,7 +374,7 @@ public final class TcpRelay extends TimerWheel.Timer
             return;
         }
         try {
-            TcpSocket connecting = TcpSocket.connecting((InetSocketAddress) next.address(), libc, this);
+            TcpSocket connecting = TcpSocket.connecting((InetSocketAddress) next.address(), libc, this, memory);
             endpoint = connecting;
             connecting.register(worker);
         } catch (IOException e) {
@@ -394,7 +385,7 @@ public final class TcpRelay extends TimerWheel.Timer
     private void connectToSocket(UnixDomainSocketAddress address, long nowNanos) {
         TcpSocket socket;
         try {
-            socket = TcpSocket.connected(address, libc, this);
+            socket = TcpSocket.connected(address, libc, this, memory);
         } catch (IOException e) {
             if (FullBacklog.isCauseOf(e)) {
                 // When the timer expires, the same address is next again.

@@ -3,6 +3,8 @@ package io.headgate.proxy.l4;
 import io.headgate.proxy.io.SplicePipe;
 import io.headgate.proxy.io.TcpKeepAlive;
 import io.headgate.proxy.io.TcpSyscalls;
+import io.headgate.proxy.io.TransferBuffers;
+import io.headgate.proxy.memory.ConnectionMemory;
 import io.headgate.proxy.tls.TlsStream;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
@@ -78,6 +80,7 @@ final class TcpSocket implements EpollIoHandle {
     private final FileDescriptor descriptor;
     private final TcpSyscalls libc;
     private final TcpRelay relay;
+    private final ConnectionMemory memory;
     /** Whether this is a Unix socket, which has none of TCP's options. */
     private boolean isUnix;
 
@@ -124,15 +127,16 @@ final class TcpSocket implements EpollIoHandle {
 
     private @Nullable SplicePipe unsentSpliced;
 
-    private TcpSocket(int descriptor, TcpSyscalls libc, TcpRelay relay) {
+    private TcpSocket(int descriptor, TcpSyscalls libc, TcpRelay relay, ConnectionMemory memory) {
         this.descriptor = new FileDescriptor(descriptor);
         this.libc = libc;
         this.relay = relay;
+        this.memory = memory;
     }
 
     /** Wraps the socket of an accepted connection. */
-    static TcpSocket accepted(int descriptor, TcpSyscalls libc, TcpRelay relay) {
-        TcpSocket accepted = new TcpSocket(descriptor, libc, relay);
+    static TcpSocket accepted(int descriptor, TcpSyscalls libc, TcpRelay relay, ConnectionMemory memory) {
+        TcpSocket accepted = new TcpSocket(descriptor, libc, relay, memory);
         accepted.isUnix = relay.listener().listener().socketFile() != null;
         // The socket inherits TCP_NODELAY from the listening socket.
         accepted.writes = 2;
@@ -145,8 +149,9 @@ final class TcpSocket implements EpollIoHandle {
      *
      * @throws IOException if the process is out of file descriptors
      */
-    static TcpSocket connecting(InetSocketAddress address, TcpSyscalls libc, TcpRelay relay) throws IOException {
-        return new TcpSocket(libc.connect(address), libc, relay);
+    static TcpSocket connecting(InetSocketAddress address, TcpSyscalls libc, TcpRelay relay, ConnectionMemory memory)
+            throws IOException {
+        return new TcpSocket(libc.connect(address), libc, relay, memory);
     }
 
     /**
@@ -154,7 +159,9 @@ final class TcpSocket implements EpollIoHandle {
      *
      * @throws IOException if the connection is refused, or the process is out of file descriptors
      */
-    static TcpSocket connected(UnixDomainSocketAddress address, TcpSyscalls libc, TcpRelay relay) throws IOException {
+    static TcpSocket connected(
+            UnixDomainSocketAddress address, TcpSyscalls libc, TcpRelay relay, ConnectionMemory memory)
+            throws IOException {
         Socket socket;
         try {
             socket = Socket.newSocketDomain();
@@ -167,7 +174,7 @@ final class TcpSocket implements EpollIoHandle {
             socket.close();
             throw e;
         }
-        TcpSocket connected = new TcpSocket(socket.intValue(), libc, relay);
+        TcpSocket connected = new TcpSocket(socket.intValue(), libc, relay, memory);
         connected.isUnix = true;
         // There is no handshake to end, and no Nagle's algorithm to disable.
         connected.writes = 2;
@@ -230,7 +237,7 @@ final class TcpSocket implements EpollIoHandle {
 
     /** Adapts the kernel's send queue to the memory pressure. Short connections need not pay for the system call. */
     void limitUnsent() {
-        int wanted = relay.buffers().maxUnsentBytes();
+        int wanted = TransferBuffers.maxUnsentBytes(memory.account());
         if (wanted != maxUnsentBytes && !isUnix) {
             maxUnsentBytes = wanted;
             try {
@@ -296,7 +303,7 @@ final class TcpSocket implements EpollIoHandle {
 
     /** Returns the size of the next read, which is {@code bytes} without memory pressure. */
     int readBytes(int bytes) {
-        return relay.buffers().size(bytes);
+        return TransferBuffers.size(memory.account(), bytes);
     }
 
     /** Ends the input although the peer may not have sent FIN. */
@@ -580,7 +587,7 @@ final class TcpSocket implements EpollIoHandle {
     }
 
     private void reserve(int bytes) {
-        relay.memory().addQueued(bytes - reservedBytes);
+        memory.addQueued(bytes - reservedBytes);
         reservedBytes = bytes;
     }
 

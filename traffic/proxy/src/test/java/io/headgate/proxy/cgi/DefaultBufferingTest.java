@@ -53,7 +53,8 @@ final class DefaultBufferingTest {
     @Test
     void aSlowUploadOccupiesNoWorker() throws IOException {
         try (ScriptedEndpoint endpoint = application((_, wire) -> wire.send(ScriptedEndpoint.ok(wire.read(4))));
-                RawHttp1Connection client = proxy.serve(uwsgi(endpoint)).connect().send(post(4) + "ab")) {
+                RawHttp1Connection client =
+                        proxy.serve(uwsgi(endpoint)).connect().send(post(4) + "ab")) {
             await("the buffered part", () -> shared.memory().reservedBytes(MemoryUse.SPOOLS) > 0);
             assertThat(endpoint.accepted()).isZero();
             assertThat(client.send("cd").read().body()).isEqualTo("abcd");
@@ -64,7 +65,8 @@ final class DefaultBufferingTest {
     void aSlowDownloadOccupiesNoWorker() throws IOException {
         String body = "x".repeat(24 * MIB);
         try (ScriptedEndpoint endpoint = application((_, wire) -> wire.send(ScriptedEndpoint.ok(body)));
-                RawHttp1Connection client = proxy.serve(uwsgi(endpoint)).connect().send(post(0))) {
+                RawHttp1Connection client =
+                        proxy.serve(uwsgi(endpoint)).connect().send(post(0))) {
             String head = client.readHead();
             await("the worker", () -> proxy.endpointStats(endpoint).inFlight == 0);
             assertThat(client.readBody(head)).hasSize(body.length());
@@ -78,8 +80,13 @@ final class DefaultBufferingTest {
                 directory.resolve(subdirectory), 16 * MIB, diskMib * MIB, shared.memory(), ForkJoinPool.commonPool());
         shared.get(SpoolStorage.class, SpoolStorage.OF_OPTIONAL, () -> storage);
         String body = "0123456789a".repeat(MIB);
-        try (ScriptedEndpoint endpoint = application((_, wire) -> wire.send(ScriptedEndpoint.ok(wire.read(body.length()))))) {
-            assertThat(proxy.serve(uwsgi(endpoint)).exchange(post(body.length()) + body).body().equals(body)).isTrue();
+        try (ScriptedEndpoint endpoint =
+                application((_, wire) -> wire.send(ScriptedEndpoint.ok(wire.read(body.length()))))) {
+            assertThat(proxy.serve(uwsgi(endpoint))
+                            .exchange(post(body.length()) + body)
+                            .body()
+                            .equals(body))
+                    .isTrue();
             await("the space", () -> storage.disk().used() == 0);
         }
     }

@@ -2,7 +2,6 @@ package io.headgate.proxy.exchange;
 
 import static io.headgate.proxy.testing.RunningProxy.await;
 import static org.assertj.core.api.Assertions.assertThat;
-
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.headgate.proxy.memory.MemoryPressure;
@@ -35,8 +34,8 @@ final class SheddingTest {
 
     private final RunningProxy proxy = new RunningProxy(1);
     private final NodeMemory memory = proxy.proxy().memory();
-    private final ScriptedEndpoint endpoint = ScriptedEndpoint.answering(
-            request -> ScriptedEndpoint.ok("x".repeat(Integer.parseInt(request.head().split("[ /]+", -1)[1]))));
+    private final ScriptedEndpoint endpoint = ScriptedEndpoint.answering(request ->
+            ScriptedEndpoint.ok("x".repeat(Integer.parseInt(request.head().split("[ /]+", -1)[1]))));
 
     SheddingTest() throws IOException {
         proxy.serve(SnapshotBuilder.to(endpoint));
@@ -61,7 +60,9 @@ final class SheddingTest {
     @EnumSource(names = {"NARROW", "SLOW"})
     void largeTransfersStillArriveWhole(MemoryPressure pressure) throws IOException {
         TestPressure.set(memory, pressure);
-        assertThat(proxy.exchange(request("PUT", 1 << 20, 1 << 20) + "y".repeat(1 << 20)).body()).hasSize(1 << 20);
+        assertThat(proxy.exchange(request("PUT", 1 << 20, 1 << 20) + "y".repeat(1 << 20))
+                        .body())
+                .hasSize(1 << 20);
         assertThat(endpoint.requests().getFirst().body()).hasSize(1 << 20);
         assertThat(proxy.get("/1000000").body()).hasSize(1_000_000);
     }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A FIN is a client that has left or a half-close, and the proxy has to tell them apart while the endpoint is silent. */
+/** The proxy has to tell a client that has left from a half-close while the endpoint is silent. */
 final class DepartedClientTest {
     private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
     private static final String STREAM = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nhi\r\n";
@@ -47,7 +47,8 @@ final class DepartedClientTest {
     void aClientThatHasLeftFreesItsPlace(IoTransport transport, int limit, boolean hasHead) throws Exception {
         try (ScriptedEndpoint endpoint = pausing(hasHead ? STREAM : "", "");
                 var proxy = new RunningProxy(1, transport)) {
-            try (RawHttp1Connection client = proxy.serve(limited(endpoint, limit)).connect().send(GET)) {
+            try (RawHttp1Connection client =
+                    proxy.serve(limited(endpoint, limit)).connect().send(GET)) {
                 endpoint.awaitRequest();
                 if (hasHead) {
                     client.readHead();
@@ -78,7 +79,8 @@ final class DepartedClientTest {
     void aHalfClosedClientGetsValidChunksAfterTheProbes() throws Exception {
         try (ScriptedEndpoint endpoint = pausing(STREAM, "3\r\nbye\r\n0\r\n\r\n");
                 var proxy = new RunningProxy(1);
-                RawHttp1Connection client = proxy.serve(limited(endpoint, 1)).connect().send(GET)) {
+                RawHttp1Connection client =
+                        proxy.serve(limited(endpoint, 1)).connect().send(GET)) {
             client.readHead();
             client.halfClose();
             assertThat(client.read(10)).isEqualTo("2\r\nhi\r\n000");
@@ -91,7 +93,8 @@ final class DepartedClientTest {
     void noProbeIsSentWithinAChunk() throws Exception {
         try (ScriptedEndpoint endpoint = pausing(STREAM + "1", "0\r\n0123456789abcdef\r\n0\r\n\r\n");
                 var proxy = new RunningProxy(1);
-                RawHttp1Connection client = proxy.serve(limited(endpoint, 1)).connect().send(GET);
+                RawHttp1Connection client =
+                        proxy.serve(limited(endpoint, 1)).connect().send(GET);
                 RawHttp1Connection other = proxy.connect()) {
             client.readHead();
             assertThat(client.read(8)).isEqualTo("2\r\nhi\r\n1");

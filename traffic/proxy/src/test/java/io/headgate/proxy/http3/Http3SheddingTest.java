@@ -1,10 +1,7 @@
 package io.headgate.proxy.http3;
 
-import static io.headgate.proxy.testing.Http3Fixture.quicAddress;
 import static io.headgate.proxy.testing.Http3Fixture.https;
-import io.netty.channel.ChannelFuture;
-import io.headgate.proxy.upstream.Pool;
-import io.headgate.proxy.testing.TcpEndpoint;
+import static io.headgate.proxy.testing.Http3Fixture.quicAddress;
 import static io.headgate.proxy.testing.RunningProxy.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,7 +10,10 @@ import io.headgate.proxy.memory.MemoryUse;
 import io.headgate.proxy.memory.NodeMemory;
 import io.headgate.proxy.testing.RawHttp2Connection;
 import io.headgate.proxy.testing.RawHttp3Connection;
+import io.headgate.proxy.testing.TcpEndpoint;
 import io.headgate.proxy.testing.TestPressure;
+import io.headgate.proxy.upstream.Pool;
+import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http3.Http3ErrorCode;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +32,8 @@ final class Http3SheddingTest extends Http3TestBase {
     Http3SheddingTest() throws IOException {}
 
     private static void beginUpload(RawHttp3Connection client) {
-        client.open().headers(/* end= */ false, RawHttp2Connection.request("PUT", "/hold", "content-length: 100000000"));
+        client.open()
+                .headers(/* end= */ false, RawHttp2Connection.request("PUT", "/hold", "content-length: 100000000"));
     }
 
     @ParameterizedTest
@@ -68,7 +69,8 @@ final class Http3SheddingTest extends Http3TestBase {
         try (var slowing = new TcpEndpoint()) {
             proxy.serve(https(slowing.address()).protocol(Pool.Protocol.HTTP2));
             try (var client = RawHttp3Connection.to(quicAddress(proxy))) {
-                RawHttp3Connection.Stream upload = client.open().headers(/* end= */ false, RawHttp2Connection.request("PUT", "/"));
+                RawHttp3Connection.Stream upload =
+                        client.open().headers(/* end= */ false, RawHttp2Connection.request("PUT", "/"));
                 upload.data(/* end= */ false, new byte[fastBytes]);
                 ChannelFuture excess = upload.data(/* end= */ false, new byte[1 << 20]);
                 try (var wire = RawHttp2Connection.server(slowing.take(), INITIAL_WINDOW_SIZE, fastBytes)) {

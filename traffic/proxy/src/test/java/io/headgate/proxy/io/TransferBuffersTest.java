@@ -47,13 +47,13 @@ final class TransferBuffersTest {
 
     @Test
     void theKernelsQueueFollowsTheNodesSizeAndThePressure() {
-        assertThat(new TransferBuffers(new NodeMemory(2L << 30)).maxUnsentBytes())
+        assertThat(TransferBuffers.maxUnsentBytes(new NodeMemory(2L << 30)))
                 .as("the system's default")
                 .isZero();
         TestPressure.set(memory, MemoryPressure.NARROW);
-        assertThat(buffers.maxUnsentBytes()).isEqualTo(128 << 10);
+        assertThat(TransferBuffers.maxUnsentBytes(memory)).isEqualTo(128 << 10);
         TestPressure.set(memory, MemoryPressure.SLOW);
-        assertThat(buffers.maxUnsentBytes()).isEqualTo(16 << 10);
+        assertThat(TransferBuffers.maxUnsentBytes(memory)).isEqualTo(16 << 10);
     }
 
     /** Fills the queue, and then sends it. */

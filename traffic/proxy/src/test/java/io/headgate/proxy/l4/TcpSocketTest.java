@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.proxy.io.SplicePipe;
 import io.headgate.proxy.io.TcpSyscalls;
+import io.headgate.proxy.memory.ConnectionMemory;
+import io.headgate.proxy.memory.NodeMemory;
+import io.headgate.proxy.memory.WorkerMemory;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.TcpEndpoint;
 import io.netty.buffer.ByteBuf;
@@ -81,7 +84,11 @@ class TcpSocketTest {
     @SuppressWarnings("NullAway") // an unregistered socket does not use its relay
     private TcpSocket connect() throws IOException {
         Epoll.ensureAvailability();
-        TcpSocket connecting = TcpSocket.connecting(endpoint.address(), new TcpSyscalls(), /* relay= */ null);
+        TcpSocket connecting = TcpSocket.connecting(
+                endpoint.address(),
+                new TcpSyscalls(),
+                /* relay= */ null,
+                new WorkerMemory(new NodeMemory(1 << 30), 0).open(ConnectionMemory.Kind.TCP, () -> {}));
         connecting.endHandshake();
         return connecting;
     }

@@ -48,7 +48,8 @@ final class NodeMemoryTest {
                 changes.add(memory.pressure() + " " + used);
             }
         }
-        assertThat(changes).containsExactly("SHRINK 750", "NARROW 800", "SLOW 850", "REJECT 900", "CLOSE 950", "FULL 1000");
+        assertThat(changes)
+                .containsExactly("SHRINK 750", "NARROW 800", "SLOW 850", "REJECT 900", "CLOSE 950", "FULL 1000");
         reserve(-900);
         assertThat(memory.pressure()).isEqualTo(MemoryPressure.NONE);
     }

@@ -1,7 +1,5 @@
 package io.headgate.configuration.filter.compress;
 
-import io.headgate.proxy.memory.MemoryReading;
-import io.headgate.proxy.memory.MemoryUse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.aayushatharva.brotli4j.decoder.BrotliInputStream;
@@ -9,6 +7,8 @@ import com.github.luben.zstd.ZstdInputStream;
 import io.headgate.configuration.filter.compress.CompressionPolicy.Encoding;
 import io.headgate.proxy.filter.BodyTransformer.Mode;
 import io.headgate.proxy.filter.SharedResources;
+import io.headgate.proxy.memory.MemoryReading;
+import io.headgate.proxy.memory.MemoryUse;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
@@ -191,7 +191,8 @@ final class CompressedBodyTest {
             streams.add(body(new Encoding(ContentCoding.GZIP, 5)));
             transform(streams.getLast(), new byte[] {1}, Mode.FLUSH);
         }
-        assertThat(shared.memory().reservedBytes(MemoryUse.ENCODERS)).isLessThanOrEqualTo(2L * EncoderPool.MAX_ACTIVE_BYTES);
+        assertThat(shared.memory().reservedBytes(MemoryUse.ENCODERS))
+                .isLessThanOrEqualTo(2L * EncoderPool.MAX_ACTIVE_BYTES);
         streams.forEach(CompressedBody::close);
         assertThat(shared.memory().reservedBytes()).isZero();
     }
@@ -212,6 +213,7 @@ final class CompressedBodyTest {
             assertThat(shared.memory().reservedBytes(MemoryUse.ENCODERS)).isZero();
         }
         encoded.writeBytes(transform(body, new byte[0], Mode.FINISH));
-        assertThat(decoder(ContentCoding.GZIP, encoded.toByteArray()).readAllBytes()).isEqualTo(plain.toByteArray());
+        assertThat(decoder(ContentCoding.GZIP, encoded.toByteArray()).readAllBytes())
+                .isEqualTo(plain.toByteArray());
     }
 }
