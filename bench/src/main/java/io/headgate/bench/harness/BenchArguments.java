@@ -74,7 +74,7 @@ public record BenchArguments(List<String> commandLine, Map<String, List<String>>
     }
 
     /** The comma-separated words of {@code name}. */
-    List<String> words(String name, String otherwise) {
+    public List<String> words(String name, String otherwise) {
         return Arrays.stream(text(name, otherwise).split(",", -1))
                 .map(String::strip)
                 .filter(word -> !word.isEmpty())

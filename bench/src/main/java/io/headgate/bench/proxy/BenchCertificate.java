@@ -19,7 +19,7 @@ public record BenchCertificate(Path chain, Path key, Path both) {
     static final String CLIENT_FILE = "client.pem";
 
     /** Makes a new one in {@code folder} with the {@code openssl} command. */
-    static BenchCertificate create(Path folder) throws IOException, InterruptedException {
+    public static BenchCertificate create(Path folder) throws IOException, InterruptedException {
         var chain = folder.resolve("chain.pem");
         var key = folder.resolve("key.pem");
         generate(chain, key, "-subj", "/CN=localhost", "-addext", "subjectAltName=IP:127.0.0.1,DNS:localhost");

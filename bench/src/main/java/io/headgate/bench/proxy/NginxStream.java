@@ -4,8 +4,6 @@ import io.headgate.bench.process.ExternalCommand;
 import io.headgate.bench.process.LoopbackAddresses;
 import io.headgate.bench.process.ServerLaunch;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
 
 /**
  * Starts nginx as a TCP and UDP proxy under test, with one worker.
@@ -13,8 +11,6 @@ import java.util.regex.Pattern;
  * @param terminatesTls selects Debian's build for the rows with TLS, which the stream module of conda-forge's lacks
  */
 record NginxStream(boolean terminatesTls) implements ProxySubject {
-    private static final Pattern PREFIX = Pattern.compile("--prefix=(\\S+)");
-    private static final Pattern MODULES_PATH = Pattern.compile("--modules-path=(\\S+)");
 
     @Override
     public String name() {
@@ -62,7 +58,7 @@ record NginxStream(boolean terminatesTls) implements ProxySubject {
                                 site.tlsPort(),
                                 site.certificate().chain(),
                                 site.certificate().key());
-        String modules = terminatesTls ? "" : loadStreamModule();
+        String modules = terminatesTls ? "" : NginxBuild.of("nginx").loadStreamModule();
         return NginxHttp.foreground(name(), site.folder(), 2 * site.connections() + 1024, modules, """
                 stream {
                   proxy_timeout 10m;
@@ -81,24 +77,5 @@ record NginxStream(boolean terminatesTls) implements ProxySubject {
                         site.httpPort(),
                         LoopbackAddresses.list(site.connections(), site.backendPort(), "server %s;", " "),
                         tls));
-    }
-
-    /** Returns the directive that loads the stream module; empty if this nginx has it built in. */
-    private static String loadStreamModule() throws IOException, InterruptedException {
-        String build = ExternalCommand.output("nginx", "-V");
-        if (!build.contains("--with-stream=dynamic")) {
-            return "";
-        }
-        Path modules =
-                Path.of(option(PREFIX, build, "/usr/local/nginx")).resolve(option(MODULES_PATH, build, "modules"));
-        return "load_module " + modules.resolve("ngx_stream_module.so") + ";";
-    }
-
-    private static String option(Pattern option, String build, String otherwise) {
-        return option.matcher(build)
-                .results()
-                .map(match -> match.group(1))
-                .findFirst()
-                .orElse(otherwise);
     }
 }

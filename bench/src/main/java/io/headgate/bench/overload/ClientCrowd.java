@@ -1,0 +1,121 @@
+package io.headgate.bench.overload;
+
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
+import java.util.random.RandomGenerator;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A constant population of slow and aborting clients. Each slot keeps its protocol and kind, and gets a new client
+ * shortly after the previous one has ended. One timer visits every slot once per second. One thread calls the methods;
+ * the state belongs to the event loop.
+ */
+final class ClientCrowd implements AutoCloseable {
+    private static final int TICKS_PER_SECOND = 20;
+    private static final int RAMP_UP_SECONDS = 10;
+    private static final int MAX_BACKOFF_SECONDS = 3;
+
+    /** Clients have many addresses, as on the Internet, which also avoids a shortage of ports. */
+    private static final int SOURCE_ADDRESSES = 250;
+
+    private final ClientConnector connector;
+    private final RandomGenerator random = new SplittableRandom(1);
+    private final List<Slot> slots = new ArrayList<>();
+    private final Map<CrowdTally.Key, Long> counts = new HashMap<>();
+    private int tick;
+    private int openClients;
+    private boolean isStopping;
+
+    /** Starts the clients. Without HTTP/3 in the subject, its clients use HTTP/2. */
+    ClientCrowd(OverloadSite site, OverloadSettings settings, boolean hasHttp3) throws SSLException {
+        connector = new ClientConnector("crowd", site);
+        for (int i = 0; i < settings.clients(); i++) {
+            ClientProtocol protocol = choose(settings.protocols(), each -> each.percent);
+            ClientKind kind = choose(settings.kinds(), each -> each.percent);
+            slots.add(new Slot(
+                    protocol == ClientProtocol.HTTP3 && !hasHttp3 ? ClientProtocol.HTTP2 : protocol,
+                    // Layer 4 leads to the backend, which has no files.
+                    protocol == ClientProtocol.TCP && kind == ClientKind.READ_STATIC ? ClientKind.READ_STREAMED : kind,
+                    InetAddress.ofLiteral("127.0.1." + (1 + i % SOURCE_ADDRESSES))));
+        }
+        connector.loop().scheduleAtFixedRate(this::tick, 0, 1000 / TICKS_PER_SECOND, TimeUnit.MILLISECONDS);
+    }
+
+    private <T> T choose(List<T> choices, ToIntFunction<T> weight) {
+        int rest = random.nextInt(choices.stream().mapToInt(weight).sum());
+        for (T choice : choices) {
+            rest -= weight.applyAsInt(choice);
+            if (rest < 0) {
+                return choice;
+            }
+        }
+        throw new AssertionError(choices);
+    }
+
+    private void tick() {
+        for (int i = tick++ % TICKS_PER_SECOND; i < slots.size(); i += TICKS_PER_SECOND) {
+            slots.get(i).tick();
+        }
+    }
+
+    CrowdTally tally() {
+        return connector.call(() -> new CrowdTally(openClients, counts));
+    }
+
+    /** Closes the connections over one second, because a burst of CONNECTION_CLOSE would overflow a UDP socket. */
+    CrowdTally stop() throws InterruptedException {
+        connector.loop().execute(() -> isStopping = true);
+        CrowdTally tally;
+        do {
+            TimeUnit.MILLISECONDS.sleep(2 * PacedConnection.CANCEL_MILLIS);
+            tally = tally();
+        } while (tally.openClients() > 0);
+        TimeUnit.MILLISECONDS.sleep(2 * PacedConnection.CANCEL_MILLIS);
+        return tally;
+    }
+
+    @Override
+    public void close() {
+        connector.close();
+    }
+
+    private final class Slot {
+        private final ClientProtocol protocol;
+        private final ClientKind kind;
+        private final InetAddress source;
+        private @Nullable CrowdClient client;
+        private int waitSeconds = random.nextInt(RAMP_UP_SECONDS);
+
+        Slot(ClientProtocol protocol, ClientKind kind, InetAddress source) {
+            this.protocol = protocol;
+            this.kind = kind;
+            this.source = source;
+        }
+
+        void tick() {
+            if (client != null && isStopping) {
+                client.stop();
+            } else if (client != null) {
+                client.tick();
+            } else if (!isStopping && waitSeconds-- == 0) {
+                client = new CrowdClient(
+                        kind, random, listener -> connector.connect(protocol, source, listener), this::record);
+                openClients++;
+            }
+        }
+
+        private void record(TransferOutcome outcome, String cause) {
+            client = null;
+            openClients--;
+            waitSeconds = random.nextInt(1, MAX_BACKOFF_SECONDS);
+            counts.merge(new CrowdTally.Key(protocol, kind, outcome, cause), 1L, Long::sum);
+        }
+    }
+}
