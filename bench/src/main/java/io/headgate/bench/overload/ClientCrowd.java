@@ -19,8 +19,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientCrowd implements AutoCloseable {
     private static final int TICKS_PER_SECOND = 20;
-    private static final int RAMP_UP_SECONDS = 10;
-    private static final int MAX_BACKOFF_SECONDS = 3;
+    private static final int TICK_MILLIS = 1000 / TICKS_PER_SECOND;
+
+    // A slot starts at its first visit after these times, which adds up to a second.
+    private static final int RAMP_UP_MILLIS = 9_000;
+    private static final int MIN_BACKOFF_MILLIS = 1_000;
+    private static final int MAX_BACKOFF_MILLIS = 2_000;
 
     /** Clients have many addresses, as on the Internet, which also avoids a shortage of ports. */
     private static final int SOURCE_ADDRESSES = 250;
@@ -29,6 +33,7 @@ final class ClientCrowd implements AutoCloseable {
     private final RandomGenerator random = new SplittableRandom(1);
     private final List<Slot> slots = new ArrayList<>();
     private final Map<CrowdTally.Key, Long> counts = new HashMap<>();
+    private final long startNanos;
     private int tick;
     private int openClients;
     private boolean isStopping;
@@ -45,7 +50,8 @@ final class ClientCrowd implements AutoCloseable {
                     protocol == ClientProtocol.TCP && kind == ClientKind.READ_STATIC ? ClientKind.READ_STREAMED : kind,
                     InetAddress.ofLiteral("127.0.1." + (1 + i % SOURCE_ADDRESSES))));
         }
-        connector.loop().scheduleAtFixedRate(this::tick, 0, 1000 / TICKS_PER_SECOND, TimeUnit.MILLISECONDS);
+        startNanos = System.nanoTime();
+        connector.loop().scheduleAtFixedRate(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private <T> T choose(List<T> choices, ToIntFunction<T> weight) {
@@ -59,6 +65,10 @@ final class ClientCrowd implements AutoCloseable {
         throw new AssertionError(choices);
     }
 
+    private long afterMillis(int min, int max) {
+        return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(random.nextInt(min, max));
+    }
+
     private void tick() {
         for (int i = tick++ % TICKS_PER_SECOND; i < slots.size(); i += TICKS_PER_SECOND) {
             slots.get(i).tick();
@@ -66,7 +76,10 @@ final class ClientCrowd implements AutoCloseable {
     }
 
     CrowdTally tally() {
-        return connector.call(() -> new CrowdTally(openClients, counts));
+        return connector.call(() -> {
+            long dueTicks = 1 + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) / TICK_MILLIS;
+            return new CrowdTally(openClients, Math.round(100f * tick / dueTicks), counts);
+        });
     }
 
     /** Closes the connections over one second, because a burst of CONNECTION_CLOSE would overflow a UDP socket. */
@@ -91,7 +104,7 @@ final class ClientCrowd implements AutoCloseable {
         private final ClientKind kind;
         private final InetAddress source;
         private @Nullable CrowdClient client;
-        private int waitSeconds = random.nextInt(RAMP_UP_SECONDS);
+        private long nextStartNanos = afterMillis(0, RAMP_UP_MILLIS);
 
         Slot(ClientProtocol protocol, ClientKind kind, InetAddress source) {
             this.protocol = protocol;
@@ -104,7 +117,7 @@ final class ClientCrowd implements AutoCloseable {
                 client.stop();
             } else if (client != null) {
                 client.tick();
-            } else if (!isStopping && waitSeconds-- == 0) {
+            } else if (!isStopping && nextStartNanos - System.nanoTime() <= 0) {
                 client = new CrowdClient(
                         kind, random, listener -> connector.connect(protocol, source, listener), this::record);
                 openClients++;
@@ -114,7 +127,7 @@ final class ClientCrowd implements AutoCloseable {
         private void record(TransferOutcome outcome, String cause) {
             client = null;
             openClients--;
-            waitSeconds = random.nextInt(1, MAX_BACKOFF_SECONDS);
+            nextStartNanos = afterMillis(MIN_BACKOFF_MILLIS, MAX_BACKOFF_MILLIS);
             counts.merge(new CrowdTally.Key(protocol, kind, outcome, cause), 1L, Long::sum);
         }
     }

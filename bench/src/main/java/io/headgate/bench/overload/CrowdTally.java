@@ -5,8 +5,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** The outcomes of the crowd's requests so far. Immutable. */
-record CrowdTally(int openClients, Map<Key, Long> counts) {
+/**
+ * The outcomes of the crowd's requests so far. Immutable.
+ *
+ * @param pacePercent below 100 if the crowd lacked CPU, and its clients were slower than planned
+ */
+record CrowdTally(int openClients, int pacePercent, Map<Key, Long> counts) {
     record Key(ClientProtocol protocol, ClientKind kind, TransferOutcome outcome, String cause) {}
 
     CrowdTally {

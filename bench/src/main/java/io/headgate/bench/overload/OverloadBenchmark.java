@@ -62,6 +62,7 @@ public final class OverloadBenchmark {
                 .map(BenchSubject::name)
                 .collect(Collectors.toSet()));
         List<String> versions = BenchSubject.versions(subjects);
+        QuicheTrustStore.disable();
         var withoutHttp3 = new HashSet<OverloadSubject>();
         var results = new ArrayList<OverloadResult>();
         for (OverloadSubject subject : subjects) {

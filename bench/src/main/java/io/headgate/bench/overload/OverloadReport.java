@@ -42,6 +42,7 @@ final class OverloadReport {
                 new Column("rejected", each -> each.crowd().count(TransferOutcome.REJECTED)),
                 new Column("unconnected", each -> each.crowd().count(TransferOutcome.UNCONNECTED)),
                 new Column("aborted", each -> each.crowd().count(TransferOutcome.ABORTED)),
+                new Column("pace %", each -> each.crowd().pacePercent()),
                 new Column("DNS %", each -> each.dns().percent()),
                 new Column("ready %", each -> each.ready().percent()));
     }

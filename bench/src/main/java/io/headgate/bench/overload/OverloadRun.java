@@ -3,6 +3,7 @@ package io.headgate.bench.overload;
 import io.headgate.bench.harness.BenchProgress;
 import io.headgate.bench.process.BenchFailure;
 import io.headgate.bench.process.ScratchDirectory;
+import io.headgate.bench.process.ServerLaunch;
 import io.headgate.bench.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -116,9 +117,9 @@ final class OverloadRun {
 
     private OverloadResult load(OverloadResult.IdleState before) throws IOException, InterruptedException {
         boolean hasHttp3 = subject.hasHttp3();
-        try (var probes = new NodeProbes(site);
+        try (var crowd = new ClientCrowd(site, settings, hasHttp3);
                 var steadyClient = new SteadyClient(site);
-                var crowd = new ClientCrowd(site, settings, hasHttp3)) {
+                var probes = new NodeProbes(site)) {
             if (!subject.isPeer()) {
                 probes.start();
             }
@@ -188,11 +189,12 @@ final class OverloadRun {
         }
         if (second == middle && subject instanceof OverloadHeadgate headgate) {
             say(second + " s", "handover");
-            handoverCommand = new ProcessBuilder(
-                            cgroup.confine(headgate.handover(pid)).command())
+            ServerLaunch launch = cgroup.confine(headgate.handover(pid));
+            var command = new ProcessBuilder(launch.command())
                     .redirectErrorStream(true)
-                    .redirectOutput(log("-handover").toFile())
-                    .start();
+                    .redirectOutput(log("-handover").toFile());
+            command.environment().putAll(launch.environment());
+            handoverCommand = command.start();
         } else if ((second == middle || second % reloadInterval == 0) && second < settings.seconds() && isAlive()) {
             say(second + " s", "reload");
             subject.reload(site, pid);
@@ -232,7 +234,7 @@ final class OverloadRun {
     }
 
     private static String describe(CrowdTally crowd, RequestTally steady) {
-        return "open " + crowd.openClients()
+        return "pace " + crowd.pacePercent() + "%, open " + crowd.openClients()
                 + Arrays.stream(TransferOutcome.values())
                         .map(outcome -> ", " + outcome + " " + crowd.count(outcome))
                         .collect(Collectors.joining())

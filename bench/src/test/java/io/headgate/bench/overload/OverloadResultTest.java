@@ -94,7 +94,7 @@ final class OverloadResultTest {
                         new SteadyClient.Result(steady, List.of(), /* p50Millis= */ 1, /* p99Millis= */ 2),
                         RequestTally.NONE,
                         RequestTally.NONE,
-                        new CrowdTally(0, Map.of()),
+                        new CrowdTally(/* openClients= */ 0, /* pacePercent= */ 100, Map.of()),
                         handover,
                         new MemoryCgroup.Usage(0, OptionalLong.empty()),
                         before,
