@@ -51,7 +51,7 @@ final class ClientCrowd implements AutoCloseable {
                     InetAddress.ofLiteral("127.0.1." + (1 + i % SOURCE_ADDRESSES))));
         }
         startNanos = System.nanoTime();
-        connector.loop().scheduleAtFixedRate(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        connector.loop().execute(() -> tick(startNanos));
     }
 
     private <T> T choose(List<T> choices, ToIntFunction<T> weight) {
@@ -69,7 +69,11 @@ final class ClientCrowd implements AutoCloseable {
         return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(random.nextInt(min, max));
     }
 
-    private void tick() {
+    /** Does not make up for a delay, which would shorten the clients' timeouts. */
+    private void tick(long dueNanos) {
+        long nowNanos = System.nanoTime();
+        long delayNanos = Math.max(0, dueNanos + TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS) - nowNanos);
+        connector.loop().schedule(() -> tick(nowNanos + delayNanos), delayNanos, TimeUnit.NANOSECONDS);
         for (int i = tick++ % TICKS_PER_SECOND; i < slots.size(); i += TICKS_PER_SECOND) {
             slots.get(i).tick();
         }

@@ -14,6 +14,7 @@ import io.netty.handler.codec.quic.EpollQuicUtils;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicChannelOption;
 import io.netty.handler.codec.quic.QuicClientCodecBuilder;
+import io.netty.handler.codec.quic.QuicConnectionCloseEvent;
 import io.netty.handler.codec.quic.QuicSslContext;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamFrame;
@@ -248,14 +249,23 @@ final class PacedHttp3Connection extends SimpleChannelInboundHandler<QuicStreamF
     }
 
     private final class ConnectionEvents extends ChannelInboundHandlerAdapter {
+        private String closeCause = "connection closed";
+
         @Override
         public void handlerAdded(ChannelHandlerContext context) {
             quic = (QuicChannel) context.channel();
         }
 
         @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (event instanceof QuicConnectionCloseEvent close) {
+                closeCause = "CONNECTION_CLOSE 0x" + Integer.toHexString(close.error());
+            }
+        }
+
+        @Override
         public void channelInactive(ChannelHandlerContext context) {
-            listener.onFailure("connection closed");
+            listener.onFailure(((QuicChannel) context.channel()).isTimedOut() ? "idle timeout" : closeCause);
         }
 
         @Override
