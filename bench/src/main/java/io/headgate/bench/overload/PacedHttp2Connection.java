@@ -41,6 +41,7 @@ final class PacedHttp2Connection extends ByteToMessageDecoder implements PacedCo
 
     private boolean isStreamOpen;
     private boolean hasGoAway;
+    private boolean hasSentPartialFrame;
     private int initialSendWindow = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
     private long connectionSendWindow = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
 
@@ -74,6 +75,7 @@ final class PacedHttp2Connection extends ByteToMessageDecoder implements PacedCo
     @Override
     public void sendPartialHead(RequestPlan request) {
         nextStream();
+        hasSentPartialFrame = true;
         context.writeAndFlush(Unpooled.buffer()
                 .writeMedium(/* length= */ 100)
                 .writeByte(Http2FrameTypes.HEADERS)
@@ -140,7 +142,12 @@ final class PacedHttp2Connection extends ByteToMessageDecoder implements PacedCo
 
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) throws Http2Exception {
-        reader.readFrame(context, in, frames);
+        if (hasSentPartialFrame) {
+            // An acknowledgement would become part of that frame.
+            in.skipBytes(in.readableBytes());
+        } else {
+            reader.readFrame(context, in, frames);
+        }
     }
 
     @Override
