@@ -22,9 +22,6 @@ final class ClientCrowd implements AutoCloseable {
     private static final int TICK_MILLIS = 1000 / TICKS_PER_SECOND;
 
     // A slot starts at its first visit after these times, which adds up to a second.
-    private static final int RAMP_UP_MILLIS = 9_000;
-    private static final int MIN_BACKOFF_MILLIS = 1_000;
-    private static final int MAX_BACKOFF_MILLIS = 2_000;
 
     /** Clients have many addresses, as on the Internet, which also avoids a shortage of ports. */
     private static final int SOURCE_ADDRESSES = 250;
@@ -39,7 +36,10 @@ final class ClientCrowd implements AutoCloseable {
     private boolean isStopping;
 
     /** Starts the clients. Without HTTP/3 in the subject, its clients use HTTP/2. */
+    private final int pauseMillis;
+
     ClientCrowd(OverloadSite site, OverloadSettings settings, boolean hasHttp3) throws SSLException {
+        pauseMillis = 1000 * settings.pauseSeconds();
         connector = new ClientConnector("crowd", site);
         for (int i = 0; i < settings.clients(); i++) {
             ClientProtocol protocol = choose(settings.protocols(), each -> each.percent);
@@ -108,7 +108,7 @@ final class ClientCrowd implements AutoCloseable {
         private final ClientKind kind;
         private final InetAddress source;
         private @Nullable CrowdClient client;
-        private long nextStartNanos = afterMillis(0, RAMP_UP_MILLIS);
+        private long nextStartNanos = afterMillis(0, pauseMillis);
 
         Slot(ClientProtocol protocol, ClientKind kind, InetAddress source) {
             this.protocol = protocol;
@@ -131,7 +131,7 @@ final class ClientCrowd implements AutoCloseable {
         private void record(TransferOutcome outcome, String cause) {
             client = null;
             openClients--;
-            nextStartNanos = afterMillis(MIN_BACKOFF_MILLIS, MAX_BACKOFF_MILLIS);
+            nextStartNanos = afterMillis(pauseMillis / 2, 3 * pauseMillis / 2);
             counts.merge(new CrowdTally.Key(protocol, kind, outcome, cause), 1L, Long::sum);
         }
     }

@@ -20,6 +20,9 @@ import java.util.regex.Pattern;
 record OpenDescriptors(int backend, SortedMap<String, Integer> others) {
     private static final Pattern VARYING = Pattern.compile("[^/]+(?=\\.jar$)|[0-9a-f-]{8,}|[0-9]+");
 
+    /** Headgate keeps large cached bodies in memory files, which rightly outlast their clients. */
+    private static final String CACHED_BODY = "/memfd:headgate-cache";
+
     static OpenDescriptors of(List<Long> pids, List<Integer> backendPorts) throws IOException {
         // A health check's connection may open or close while the descriptors are listed.
         Set<String> backendSockets = new HashSet<>(socketsTo(backendPorts));
@@ -41,7 +44,7 @@ record OpenDescriptors(int backend, SortedMap<String, Integer> others) {
         for (String target : targets) {
             if (backendSockets.contains(target)) {
                 backend++;
-            } else {
+            } else if (!target.startsWith(CACHED_BODY)) {
                 others.merge(VARYING.matcher(target).replaceAll("*"), 1, Integer::sum);
             }
         }

@@ -12,12 +12,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The options of the benchmark that all its runs share.
  *
+ * @param pauseSeconds the mean time until a client is replaced, and the duration of the ramp-up
  * @param logs the directory that keeps the subjects' logs; null to delete them
  */
 record OverloadSettings(
         int seconds,
         int settleSeconds,
         int clients,
+        int pauseSeconds,
         List<ClientProtocol> protocols,
         List<ClientKind> kinds,
         Path parentCgroup,
@@ -31,6 +33,7 @@ record OverloadSettings(
                 arguments.number("seconds", /* minimum= */ 5, 600),
                 arguments.number("settle", /* minimum= */ 1, 30),
                 arguments.number("clients", /* minimum= */ 0, 5000),
+                arguments.number("pause", /* minimum= */ 1, 60),
                 select(arguments, "protocols", List.of(ClientProtocol.values())),
                 select(arguments, "kinds", List.of(ClientKind.values())),
                 Path.of(arguments.text("cgroup", MemoryCgroup.own().toString())),

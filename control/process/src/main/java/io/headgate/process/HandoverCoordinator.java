@@ -44,6 +44,9 @@ public final class HandoverCoordinator {
     /** The anonymous memory of a proxy with TLS at the peak of its warm-up. */
     private static final long WARM_UP_BYTES = 136L << 20;
 
+    /** No successor needs less, and one that starts without this room can get the old process killed. */
+    private static final long MIN_SUCCESSOR_BYTES = 56L << 20;
+
     /** With the longest warm-up, this stays below the ten minutes that the packaged unit allows for a reload. */
     private static final Duration PENDING_CHANGE_TIMEOUT = Duration.ofMinutes(3);
 
@@ -156,13 +159,18 @@ public final class HandoverCoordinator {
         manager.reloading("handing over to a new process", System.nanoTime());
         awaitPendingChange(say);
         CgroupMemory memory = cgroup.get();
+        if (tickUnlessShortOf(memory, MIN_SUCCESSOR_BYTES) instanceof Input.Failed(var why)) {
+            events.publish(NodeEvent.Kind.PROBLEM, "handover failed, this process keeps serving: " + why);
+            manager.ready("serving; a handover failed: " + why);
+            return why;
+        }
         try (var attempt = new Attempt(isWarmUpAllowed && hasRoomForWarmUp(memory, say), say)) {
             var handover = new HandoverStateMachine(node.hasMember());
             attempt.carryOut(handover, handover.begin(System.nanoTime()));
             while (!handover.isOver()) {
                 Input input = isStopped ? new Input.Stopped() : attempt.next();
                 if (input instanceof Input.Tick && handover.state() == HandoverStateMachine.State.STARTING) {
-                    input = tickUnlessShortOf(memory);
+                    input = tickUnlessShortOf(memory, /* moreBytes= */ 0);
                 }
                 attempt.carryOut(handover, handover.step(input, System.nanoTime()));
             }
@@ -181,8 +189,8 @@ public final class HandoverCoordinator {
         return shortage == null;
     }
 
-    private static Input tickUnlessShortOf(CgroupMemory memory) {
-        String shortage = memory.shortage(/* moreBytes= */ 0);
+    private static Input tickUnlessShortOf(CgroupMemory memory, long moreBytes) {
+        String shortage = memory.shortage(moreBytes);
         return shortage == null
                 ? new Input.Tick()
                 : new Input.Failed("there is too little memory for two processes: " + shortage

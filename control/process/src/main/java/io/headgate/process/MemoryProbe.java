@@ -31,7 +31,10 @@ public final class MemoryProbe {
 
     private static final long MAX_MARGIN_BYTES = 256L << 20;
 
-    /** The room that is kept for the successor of a handover, without a warm-up, and the command that starts it. */
+    /** The room that is always kept for a command in the same cgroup, such as {@code headgate handover}. */
+    private static final long COMMAND_BYTES = 32L << 20;
+
+    /** The further room that is kept for the successor of a handover, without a warm-up. */
     private static final long SUCCESSOR_BYTES = 128L << 20;
 
     /** Half of a limit's excess over this is kept for a successor. Smaller nodes need all of theirs. */
@@ -132,6 +135,6 @@ public final class MemoryProbe {
     private static long capacityBytes(long limitBytes, long otherBytes) {
         long marginBytes = Math.clamp(limitBytes / MARGIN_DIVISOR, CgroupMemory.RESERVE_BYTES, MAX_MARGIN_BYTES);
         long successorBytes = Math.clamp((limitBytes - SMALL_NODE_BYTES) / 2, 0, SUCCESSOR_BYTES);
-        return Math.max(0, limitBytes - marginBytes - Math.max(otherBytes, successorBytes));
+        return Math.max(0, limitBytes - marginBytes - Math.max(otherBytes, COMMAND_BYTES + successorBytes));
     }
 }

@@ -41,13 +41,13 @@ final class MemoryProbeTest {
     @ParameterizedTest
     @CsvSource(textBlock = """
             # limit, other processes, capacity
-            memory.max,  256,   0, 232
+            memory.max,  256,   0, 200
             memory.max,  256,  60, 172
-            memory.high, 256,   0, 232
-            memory.max,  512,   0, 360
-            memory.max,  512, 100, 360
+            memory.high, 256,   0, 200
+            memory.max,  512,   0, 328
+            memory.max,  512, 100, 328
             memory.max,  512, 200, 288
-            memory.max, 1024,   0, 864
+            memory.max, 1024,   0, 832
             """)
     void aCgroupCountsSocketsAndKeepsRoomForASuccessor(String file, long limit, long others, long capacity)
             throws IOException {
@@ -65,7 +65,7 @@ final class MemoryProbeTest {
     @Test
     void withoutACgroupTheMachineOrMaxRamIsTheLimit() throws IOException {
         assertThat(probe(256 * MIB).sample(System.nanoTime()).reading().process())
-                .isEqualTo(new Ceiling(100 * MIB, 232 * MIB));
+                .isEqualTo(new Ceiling(100 * MIB, 200 * MIB));
         available(500);
         MemorySample sample = probe(Long.MAX_VALUE).sample(System.nanoTime());
         assertThat(sample.reading().limitBytes()).isEqualTo(8192 * MIB);

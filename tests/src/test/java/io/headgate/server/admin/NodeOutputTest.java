@@ -105,6 +105,10 @@ public final class NodeOutputTest {
             mask("(\"(started|applied)\" : )\"[^\"]*\"", "$1\"2030-01-01T08:00:00Z\""),
             mask("(?m)^(  \"version\" : )\"[^\"]*\"", "$1\"0.1.0\""),
             mask("(\"java\" : )\"[^\"]*\"", "$1\"25\""),
+            mask(
+                    "(?s)(\"memory\" : \\{\\s+\"limitBytes\" : ).*?(,\\s+\"pressure)",
+                    "$1268435456,\n    \"scarcest\" : \"process\",\n    \"usedBytes\" : 104857600,\n    \"capacityBytes\" : 209715200$2"),
+            mask("(\"kind\" : \"(measured|reserved)\",\\s+\"bytes\" : )\\d+", "$11048576"),
             mask("(\"uptimeSeconds\" : )\\d+", "$160"),
             mask("(\"source\" : \"node\",\\s+\"ageSeconds\" : )\\d+", "$160"),
             mask("(\"\\w+Millis\" : )(?!0\\.0\\b)[0-9.E-]+", "$11.5"),
@@ -118,7 +122,7 @@ public final class NodeOutputTest {
     private static final List<UnaryOperator<String>> METRIC_MASKS = List.of(
             mask("(?m)^(jvm_gc_collection_seconds|headgate_task)_.*\n", ""),
             mask("java=\"[^\"]*\",version=\"[^\"]*\"", "java=\"25\",version=\"0.1.0\""),
-            mask("(?m)^((jvm|process|headgate_store)_.*) \\S+$", "$1 #"),
+            mask("(?m)^((jvm|process|headgate_store)_.*|headgate_memory_\\w*bytes.*) \\S+$", "$1 #"),
             mask("(?m)^(headgate_(config_applied_timestamp|session_ticket_key_age)_seconds) .*$", "$1 #"),
             mask("(?m)^(headgate_endpoint_latency_seconds.*) (?!0\\.0$)\\S+$", "$1 #"),
             mask("(?m)^(headgate_route_duration_seconds_(sum.*|bucket.*le=\"[0-9.E-]+\"\\})) \\S+$", "$1 #"));

@@ -70,7 +70,7 @@ public record MemoryRow(
                     count(
                             "level",
                             "Memory pressure: 0 none, 1 shrink, 2 narrow, 3 slow, 4 reject, 5 close, 6 full.",
-                            row -> row.pressure.ordinal(),
+                            row -> row.pressure.number(),
                             gauge("headgate_memory_pressure"),
                             notInJson()),
                     optionalText(

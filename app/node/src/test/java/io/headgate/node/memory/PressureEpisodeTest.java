@@ -27,12 +27,12 @@ final class PressureEpisodeTest {
         try (var events = new EventLog(InstantSource.system())) {
             var log = new PressureLog(events);
             long second = 0;
-            for (int level : new int[] {0, 1, 4, 0, 0, 4, 3, 0, 0, 0, 0, 0}) {
+            for (String level : "NONE SHRINK REJECT NONE NONE REJECT SLOW NONE NONE NONE NONE NONE".split(" ", -1)) {
                 var row = new MemoryRow(
                         256 * MIB,
                         "process",
                         new Ceiling(180 * MIB, 200 * MIB),
-                        MemoryPressure.values()[level],
+                        MemoryPressure.valueOf(level),
                         Map.of());
                 log.step(row, (second += 3) * SECOND);
             }

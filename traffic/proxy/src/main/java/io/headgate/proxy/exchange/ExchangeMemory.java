@@ -29,6 +29,9 @@ final class ExchangeMemory {
     /** The initial window of HTTP/2 and HTTP/3, and about what TCP has accepted when reading pauses. */
     private static final int WINDOW_BYTES = 64 << 10;
 
+    /** The concurrent small requests that a connection may have even under {@link MemoryPressure#FULL}. */
+    private static final int FEW_REQUESTS = 4;
+
     /** Null unless a client's request has been admitted. */
     private @Nullable ConnectionMemory connection;
 
@@ -51,9 +54,10 @@ final class ExchangeMemory {
         long length = request.framing() == BodyFraming.LENGTH ? request.contentLength() : 0;
         long growth = Math.clamp(length - WINDOW_BYTES, 0, maxGrowthBytes);
         NodeMemory account = client.account();
-        if (length > SMALL_BYTES || request.upgradeRequested()
+        boolean isLarge = length > SMALL_BYTES || request.upgradeRequested();
+        if (isLarge
                 ? !account.hasRoom(growth, MemoryPressure.REJECT)
-                : account.isAtLeast(MemoryPressure.FULL)) {
+                : account.isAtLeast(MemoryPressure.FULL) && client.requests() >= FEW_REQUESTS) {
             account.count(ShedAction.REJECTED_REQUEST);
             return false;
         }

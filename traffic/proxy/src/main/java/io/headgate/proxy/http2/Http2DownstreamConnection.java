@@ -139,6 +139,7 @@ public final class Http2DownstreamConnection implements Http2Connection.Role, Pr
     /** Sends the server's connection preface. The handler must be in the pipeline of an open channel. */
     public void start() {
         worker.opened(this);
+        client.memory().drainBy(this::drain);
         // The head timeout covers the client's preface and the wait for its first request.
         worker.wheel().arm(timer, System.nanoTime() + listener.headTimeoutNanos());
         connection.start(

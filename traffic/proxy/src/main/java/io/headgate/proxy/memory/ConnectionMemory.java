@@ -1,6 +1,7 @@
 package io.headgate.proxy.memory;
 
 import io.netty.util.AttributeKey;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The reservations of one client connection and its requests. {@link #release} returns all of them, and later calls
@@ -18,7 +19,8 @@ public final class ConnectionMemory {
     public enum Kind {
         HTTP(6, MemoryPressure.FULL),
         HTTPS(32, MemoryPressure.FULL),
-        QUIC(96, MemoryPressure.FULL),
+        // Its clients fall back to TCP.
+        QUIC(96, MemoryPressure.CLOSE),
         // No relay can be known to be small. Refusing them earlier leaves room for small HTTP requests.
         TCP(10, MemoryPressure.CLOSE),
         TCP_WITH_TLS(40, MemoryPressure.CLOSE),
@@ -45,6 +47,9 @@ public final class ConnectionMemory {
     private final Kind kind;
     private final Runnable disconnect;
 
+    /** Null unless the protocol can announce that an idle connection closes. */
+    private @Nullable Runnable drain;
+
     private int requests;
     private long queuedBytes;
     private long uploadBytes;
@@ -56,7 +61,6 @@ public final class ConnectionMemory {
     /** When the connection opened, last completed a request, or last left the idle state. */
     private long progressNanos;
 
-    private boolean isUsed;
     private boolean isShed;
     private boolean isReleased;
 
@@ -77,8 +81,12 @@ public final class ConnectionMemory {
         if (requests++ == 0) {
             progressNanos = worker.tickNanos();
         }
-        isUsed = true;
         add(MemoryUse.REQUESTS, REQUEST_BYTES);
+    }
+
+    /** Returns the number of requests in flight. */
+    public int requests() {
+        return requests;
     }
 
     public void requestEnded() {
@@ -118,11 +126,6 @@ public final class ConnectionMemory {
         return requests == 0 && queuedBytes == 0;
     }
 
-    /** Returns whether it has had a request. */
-    boolean isUsed() {
-        return isUsed;
-    }
-
     boolean isTransferring() {
         return queuedBytes > 0 || uploadBytes > 0;
     }
@@ -131,13 +134,27 @@ public final class ConnectionMemory {
         return worker.tickNanos() - progressNanos >= nanos;
     }
 
+    /** Has {@code goAway} close the connection if it is shed while idle, so that a request on its way is not lost. */
+    public void drainBy(Runnable goAway) {
+        drain = goAway;
+    }
+
     /** Closes the connection for lack of memory. */
     public void shed() {
-        if (!isReleased) {
+        if (isReleased) {
+            return;
+        }
+        account().count(isIdle() ? ShedAction.CLOSED_IDLE : ShedAction.CLOSED_BUSY);
+        Runnable goAway = isIdle() ? drain : null;
+        if (goAway == null) {
             isShed = true;
-            account().count(isIdle() ? ShedAction.CLOSED_IDLE : ShedAction.CLOSED_BUSY);
             disconnect.run();
             release();
+        } else {
+            // It keeps its reservations, in case the client goes on using it.
+            drain = null;
+            progressNanos = worker.tickNanos();
+            goAway.run();
         }
     }
 

@@ -13,6 +13,7 @@ package io.headgate.proxy.memory;
  *       the next measurement, so the same excess would be charged again until no connection is left.
  * </ul>
  */
+@SuppressWarnings("EnumOrdinal") // the levels are numbered in their order
 final class MemoryPolicy {
     /** The {@link Limits#cacheShare} without pressure. */
     static final int WHOLE_SHARE = 16;
@@ -80,13 +81,18 @@ final class MemoryPolicy {
             long room = room(reading, unmeasuredBytes, LEVELS[i]);
             long limit =
                     LEVELS[i].isAtLeast(MemoryPressure.CLOSE) ? closeLimit + room - closeRoom : reservedBytes + room;
-            limits[i] = Math.max(limit, sizeBytes / FLOOR_DIVISOR * (i + 1) / 2);
+            limits[i] = Math.max(limit, floorBytes(LEVELS[i], sizeBytes));
         }
         for (int i = LEVELS.length - 2; i > 0; i--) {
             limits[i] = Math.min(limits[i], limits[i + 1]);
         }
         adjustCacheShare(room(reading, unmeasuredBytes, MemoryPressure.SHRINK) < 0, nowNanos);
         return new Limits(limits, cacheShare, sizeBytes);
+    }
+
+    /** That of FULL is far above the others, because closing connections has to keep up with new ones. */
+    private static long floorBytes(MemoryPressure level, long sizeBytes) {
+        return sizeBytes / FLOOR_DIVISOR * (level == MemoryPressure.FULL ? 12 : level.ordinal() + 1) / 2;
     }
 
     private static long room(MemoryReading reading, long unmeasuredBytes, MemoryPressure level) {

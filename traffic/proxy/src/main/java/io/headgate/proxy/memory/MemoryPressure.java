@@ -1,14 +1,14 @@
 package io.headgate.proxy.memory;
 
-/** How short of memory a node is. Each level also does what the earlier ones do. The ordinal is a metric's value. */
+/** How short of memory a node is. Each level also does what the earlier ones do. */
 public enum MemoryPressure {
     NONE(0, "nothing"),
     SHRINK(75, "caches and idle encoders shrink"),
     NARROW(80, "buffers and flow-control windows are narrowed"),
     SLOW(85, "transfers slow down, and idle connections are closed"),
     REJECT(90, "large transfers are rejected with 503"),
-    CLOSE(95, "the newest slow transfers are closed, and layer 4 refuses new clients"),
-    FULL(100, "all new connections and requests are rejected");
+    CLOSE(95, "the newest slow transfers are closed, and HTTP/3 and layer 4 refuse new clients"),
+    FULL(100, "all new connections are refused");
 
     private final int percent;
     private final String effect;
@@ -26,6 +26,11 @@ public enum MemoryPressure {
     /** Describes what this level adds to the earlier ones, for operators. */
     public String effect() {
         return effect;
+    }
+
+    /** Returns the level's number in metrics. */
+    public int number() {
+        return ordinal();
     }
 
     public boolean isAtLeast(MemoryPressure level) {

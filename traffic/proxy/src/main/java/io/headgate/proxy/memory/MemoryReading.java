@@ -14,7 +14,7 @@ public record MemoryReading(long limitBytes, Ceiling process, Ceiling direct, Ce
         return process.roomBefore(level) < 0 || direct.roomBefore(level) < 0 || heap.roomBefore(level) < 0;
     }
 
-    /** @param capacityBytes the most that may be used, after margins and what other processes take */
+    /** The use of one kind of memory, and the most that may be used after margins and what other processes take. */
     public record Ceiling(long usedBytes, long capacityBytes) {
         /** Returns what may be added before {@code level} begins; negative beyond it. */
         long roomBefore(MemoryPressure level) {

@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * The reservations of all of a node's workers, and the pressure that follows from them. Thread-safe and lock-free,
  * except that one thread at a time may call {@link #update}. Until the first update, nothing is shed.
  */
+@SuppressWarnings("EnumOrdinal") // indexes of arrays in memory
 public final class NodeMemory {
     private final AtomicLong total = new AtomicLong();
     private final AtomicLongArray byUse = new AtomicLongArray(MemoryUse.values().length);

@@ -12,6 +12,7 @@ import java.util.function.Predicate;
  * <p>Idle connections go first, the oldest of them first. Then come slow transfers, and last other long requests and
  * relays. Of these the newest go first: they lose the least, and a flood must not displace earlier clients.
  */
+@SuppressWarnings("EnumOrdinal") // indexes of an array in memory
 public final class WorkerMemory {
     /** The account learns of reservations in steps of this size, and of the rest at the next tick. */
     private static final int BATCH_BYTES = 128 << 10;
@@ -38,13 +39,15 @@ public final class WorkerMemory {
     /** In the order of their opening. */
     private final SequencedSet<ConnectionMemory> connections = new LinkedHashSet<>();
 
+    /** The time by which connections age. It omits the loop's own delays, in which no client could make progress. */
     private long tickNanos;
+
     private long shedNanos;
+    private long lastNanos;
 
     public WorkerMemory(NodeMemory account, long nowNanos) {
         this.account = account;
-        tickNanos = nowNanos;
-        shedNanos = nowNanos;
+        lastNanos = nowNanos;
     }
 
     public NodeMemory account() {
@@ -102,15 +105,12 @@ public final class WorkerMemory {
 
     /** Reports the reservations, and closes connections if the pressure requires it. Call it every few milliseconds. */
     public void tick(long nowNanos) {
-        tickNanos = nowNanos;
+        tickNanos += Math.min(nowNanos - lastNanos, SHED_INTERVAL_NANOS);
+        lastNanos = nowNanos;
         report();
-        if (isAtLeast(MemoryPressure.SLOW) && nowNanos - shedNanos >= SHED_INTERVAL_NANOS) {
-            shedNanos = nowNanos;
+        if (isAtLeast(MemoryPressure.SLOW) && tickNanos - shedNanos >= SHED_INTERVAL_NANOS) {
+            shedNanos = tickNanos;
             close(connections, MemoryPressure.SLOW, each -> each.isIdle() && each.hasWaited(IDLE_NANOS));
-            close(
-                    connections,
-                    MemoryPressure.CLOSE,
-                    each -> each.isIdle() && each.isUsed() && each.hasWaited(SLOW_NANOS));
             close(
                     connections.reversed(),
                     MemoryPressure.CLOSE,
