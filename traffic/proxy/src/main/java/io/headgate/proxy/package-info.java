@@ -36,6 +36,7 @@
  *   <li>{@code upstream}: pools and their connections.
  *   <li>{@code tls}, {@code resolve}, {@code message}: TLS termination, host name resolution and header handling.
  *   <li>{@code io}, {@code stats}: timers and socket facilities; counters and events.
+ *   <li>{@code memory}: the account of the node's memory.
  * </ul>
  *
  * <p>Protocols are chosen in this package only. {@code ListenSocketFactory} and {@code DownstreamChannelInitializer}
