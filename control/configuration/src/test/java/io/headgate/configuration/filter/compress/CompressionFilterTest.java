@@ -137,7 +137,7 @@ final class CompressionFilterTest {
 
     @ParameterizedTest
     @EnumSource(names = {"HTTP_1_1", "HTTP_2"})
-    void beyondTheMemoryLimitResponsesAreUncompressedUntilAClientLeaves(ClientProtocol protocol) throws Exception {
+    void beyondTheMemoryLimitOnlyStreamsAreUncompressedUntilAClientLeaves(ClientProtocol protocol) throws Exception {
         // Only one encoder of this level fits.
         fixture.route("pool: app, compress: { levels: { br: 9 } }");
         String[] brotli = accepting(ContentCoding.BROTLI);
@@ -152,10 +152,13 @@ final class CompressionFilterTest {
         Process slow = fixture.start(protocol, brotli);
         assertThat(slow.getInputStream().read()).isEqualTo('x');
         fixture.respondWith(200, SHORT, HTML);
+        assertThat(get(brotli).headers("content-encoding")).containsExactly("br");
+        String longerThanARead = "x".repeat(300_000);
+        fixture.respondWith(200, longerThanARead, HTML);
 
         CurlResponse response = get(brotli);
         assertThat(response.headers("content-encoding")).isEmpty();
-        assertThat(response.body()).isEqualTo(SHORT);
+        assertThat(response.body()).isEqualTo(longerThanARead);
         assertThat(count(Counter.OVER_LIMIT)).isEqualTo(1);
 
         slow.destroyForcibly().waitFor();

@@ -114,11 +114,11 @@ final class NginxDefaultsTest {
     void requestsAreBufferedByDefaultAndResponsesOnRequest() throws Exception {
         configure();
         testbed.annotate();
-        assertThat(buffering(testbed)).contains(new BufferPolicy(/* request= */ true, /* response= */ false));
+        assertThat(buffering(testbed)).contains(new BufferPolicy(/* request= */ true, /* response= */ null));
         assertThat(testbed.http("/").method("POST").body("12").send().status()).isEqualTo(200);
 
         configure("proxy-request-buffering=off");
-        assertThat(buffering(testbed)).contains(new BufferPolicy(/* request= */ false, /* response= */ false));
+        assertThat(buffering(testbed)).contains(new BufferPolicy(/* request= */ false, /* response= */ null));
         configure("proxy-request-buffering=off", "proxy-buffering=on");
         assertThat(buffering(testbed)).contains(new BufferPolicy(/* request= */ false, /* response= */ true));
 
