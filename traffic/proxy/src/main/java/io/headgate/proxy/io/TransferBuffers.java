@@ -41,7 +41,7 @@ public final class TransferBuffers {
 
     /** Returns the size for a read, a queue or a window that has {@code bytes} without pressure. */
     public static int size(NodeMemory memory, int bytes) {
-        return bytes > SMALL_BYTES && memory.isAtLeast(MemoryPressure.NARROW) ? SMALL_BYTES : bytes;
+        return bytes > SMALL_BYTES && memory.isNarrow() ? SMALL_BYTES : bytes;
     }
 
     /** See {@link #size(NodeMemory, int)}. */
@@ -82,8 +82,7 @@ public final class TransferBuffers {
     public boolean isWritable(Channel channel) {
         WriteBufferWaterMark current = channel.config().getWriteBufferWaterMark();
         WriteBufferWaterMark wanted = switch (memory.pressure()) {
-            case NONE, SHRINK -> LARGE_QUEUE;
-            case NARROW -> SMALL_QUEUE;
+            case NONE, SHRINK, NARROW -> memory.isNarrow() ? SMALL_QUEUE : LARGE_QUEUE;
             case SLOW, REJECT, CLOSE, FULL -> SLOW_QUEUE;
         };
         if (wanted != current) {

@@ -29,6 +29,7 @@ public enum MemoryPressure {
     }
 
     /** Returns the level's number in metrics. */
+    @SuppressWarnings("EnumOrdinal") // the levels are numbered in their order
     public int number() {
         return ordinal();
     }

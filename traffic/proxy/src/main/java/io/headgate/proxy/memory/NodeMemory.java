@@ -10,6 +10,9 @@ import java.util.concurrent.atomic.AtomicLongArray;
  */
 @SuppressWarnings("EnumOrdinal") // indexes of arrays in memory
 public final class NodeMemory {
+    /** Full-sized queues may take this fraction of the node's memory, so that later transfers still find room. */
+    private static final int QUEUE_DIVISOR = 32;
+
     private final AtomicLong total = new AtomicLong();
     private final AtomicLongArray byUse = new AtomicLongArray(MemoryUse.values().length);
     private final AtomicLongArray shed = new AtomicLongArray(ShedAction.values().length);
@@ -20,6 +23,9 @@ public final class NodeMemory {
 
     /** Written only when it changes, so that requests read it from their own cache. Each update corrects a race. */
     private volatile MemoryPressure pressure = MemoryPressure.NONE;
+
+    /** Whether {@link MemoryUse#QUEUES} exceeds its fraction. Written like {@link #pressure}. */
+    private volatile boolean hasLongQueues;
 
     /** @param heapBytes the maximum heap, from which the node's size is estimated until it has been measured */
     public NodeMemory(long heapBytes) {
@@ -42,6 +48,15 @@ public final class NodeMemory {
         if (now != pressure) {
             pressure = now;
         }
+        boolean areLong = reservedBytes(MemoryUse.QUEUES) > limits.sizeBytes() / QUEUE_DIVISOR;
+        if (areLong != hasLongQueues) {
+            hasLongQueues = areLong;
+        }
+    }
+
+    /** Returns whether reads, queues and windows should be small. */
+    public boolean isNarrow() {
+        return hasLongQueues || isAtLeast(MemoryPressure.NARROW);
     }
 
     public MemoryPressure pressure() {
