@@ -151,7 +151,7 @@ public final class ConnectionMemory {
             disconnect.run();
             release();
         } else {
-            // It keeps its reservations, in case the client goes on using it.
+            // It keeps its reservations, in case the client continues to use it.
             drain = null;
             progressNanos = worker.tickNanos();
             goAway.run();
