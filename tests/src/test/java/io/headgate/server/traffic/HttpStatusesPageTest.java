@@ -92,6 +92,7 @@ class HttpStatusesPageTest {
             "503 ingress-blocked",
             "503 invalid-backend",
             "503 invalid-route",
+            "503 memory",
             "503 no-endpoint",
             "503 no-writer",
             "503 not-applied",
