@@ -16,6 +16,9 @@ import java.util.stream.Stream;
 public final class MemberClocks {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
+    /** The fewest clocks that can outvote a wrong one. */
+    private static final int MIN_VOTES = 3;
+
     private MemberClocks() {}
 
     /**
@@ -23,13 +26,25 @@ public final class MemberClocks {
      * it, or for two seconds if a member is silent and the others do not.
      */
     static List<Duration> read(StoreConnectionSettings store) {
+        if (store.endpoints().size() < MIN_VOTES) {
+            // The given endpoint may be the member with the wrong clock, or even this machine.
+            List<StoreEndpoint> all = MemberDiscovery.oneEach(store, MemberDiscovery.list(store, TIMEOUT));
+            List<Duration> offsets = all.size() > store.endpoints().size() ? read(store, all) : List.of();
+            if (!offsets.isEmpty()) {
+                return offsets;
+            }
+        }
+        return read(store, store.endpoints());
+    }
+
+    private static List<Duration> read(StoreConnectionSettings store, List<StoreEndpoint> endpoints) {
         BlockingQueue<Optional<Duration>> responses = new LinkedBlockingQueue<>();
-        for (StoreEndpoint member : store.endpoints()) {
+        for (StoreEndpoint member : endpoints) {
             var port = new MemberClientPort(
                     store, new StoreEndpoint(member.host(), member.port(), store.isTls()), TIMEOUT);
             Thread _ = Thread.ofVirtual().name("member-clock").start(() -> responses.add(offset(port)));
         }
-        int members = store.endpoints().size();
+        int members = endpoints.size();
         long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         List<Duration> offsets = new ArrayList<>();
         try {

@@ -44,6 +44,15 @@ public final class MemberDiscovery {
                 Stream.concat(others, own.endpoints().stream()).distinct().toList(), own.tls(), own.login());
     }
 
+    /** Returns one endpoint of each member, so that none counts twice in a vote. */
+    static List<StoreEndpoint> oneEach(StoreConnectionSettings store, List<MemberInfo> members) {
+        return members.stream()
+                .flatMap(member -> clientEndpoints(member)
+                        .filter(endpoint -> endpoint.isTls() == store.isTls())
+                        .limit(1))
+                .toList();
+    }
+
     /** Omits the local addresses of a member on another machine. Here, they could lead to an unrelated store. */
     private static Stream<StoreEndpoint> clientEndpoints(MemberInfo member) {
         boolean isOnThisMachine = parse(member.peerUrls()).anyMatch(MemberDiscovery::isLocal);

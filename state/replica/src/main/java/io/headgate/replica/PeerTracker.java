@@ -187,6 +187,11 @@ final class PeerTracker {
                         environment.wallMillis()));
     }
 
+    /** Returns whether this member needs others for a quorum, and none has reported since it started. */
+    boolean awaitsFirstReport() {
+        return reporters.isEmpty() && state.membership().voters().stream().anyMatch(id -> id != identity.memberId());
+    }
+
     long wallMillis() {
         return time.millis(environment.wallMillis(), environment.nanoTime());
     }

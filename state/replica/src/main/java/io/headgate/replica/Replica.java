@@ -26,6 +26,7 @@ import io.headgate.replica.protocol.MemberDirectoryEntry;
 import io.headgate.replica.protocol.PeerMessage;
 import io.headgate.replica.protocol.PeerMessage.RequestBody;
 import io.headgate.replica.protocol.PeerMessage.ResponseBody;
+import io.headgate.store.Bytes;
 import io.headgate.store.Command;
 import io.headgate.store.CommandCodec;
 import io.headgate.store.Keyspace;
@@ -41,6 +42,7 @@ import io.headgate.store.Reply;
 import io.headgate.store.Response;
 import io.headgate.store.Unavailable;
 import io.headgate.store.auth.AuthPrincipal;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -134,8 +136,8 @@ final class Replica {
     /** The voters that were offered the leadership since applying has stalled at a damaged page. */
     private final Set<Long> offeredWhileStalled = new HashSet<>();
 
-    /** The requests that wait for the cluster's format. Their timers do not fire once the member has stopped. */
-    private final Queue<CompletableFuture<Void>> formatWaits = new ArrayDeque<>();
+    /** The requests that are repeated {@link #later}. Their timers do not fire once the member has stopped. */
+    private final Queue<CompletableFuture<Void>> postponed = new ArrayDeque<>();
 
     /** The disk id; see {@link MemberDirectoryEntry}. */
     private final long disk;
@@ -305,16 +307,20 @@ final class Replica {
             return diskFailure(BUFFER_FULL);
         }
         if (admission.awaits(format)) {
-            var risen = new CompletableFuture<Void>();
-            formatWaits.add(risen);
-            environment.after(
-                    settings.repeatAfter().toNanos(),
-                    "await format",
-                    () -> formatWaits.remove().complete(null));
-            return risen.thenCompose(_ -> whenAccepting(format, request));
+            return later(() -> whenAccepting(format, request));
         }
         Optional<Unavailable> tooNew = admission.checkFormat(format);
         return tooNew.isPresent() ? CompletableFuture.failedFuture(tooNew.get()) : request.get();
+    }
+
+    private <T> CompletableFuture<T> later(Supplier<CompletableFuture<T>> request) {
+        var due = new CompletableFuture<Void>();
+        postponed.add(due);
+        environment.after(
+                settings.repeatAfter().toNanos(),
+                "repeat request",
+                () -> postponed.remove().complete(null));
+        return due.thenCompose(_ -> request.get());
     }
 
     private static <T> CompletableFuture<T> diskFailure(String message) {
@@ -356,6 +362,21 @@ final class Replica {
     }
 
     /** Implements {@link io.headgate.events.member.EventMember#submitEventCommand}. */
+    CompletableFuture<Object> submitEventCommand(Bytes command, int appendedEvents) {
+        return submitDated(command, appendedEvents, deadlineNanos());
+    }
+
+    /** A member that has just started waits for a peer's time, because its own clock may be wrong. */
+    private CompletableFuture<Object> submitDated(Bytes command, int appendedEvents, long deadlineNanos) {
+        if (!peers.awaitsFirstReport() || !stopReason.isEmpty()) {
+            return submit(new Content.ForEvents(wallMillis(), command), appendedEvents);
+        }
+        return environment.nanoTime() - deadlineNanos < 0
+                ? later(() -> submitDated(command, appendedEvents, deadlineNanos))
+                : CompletableFuture.failedFuture(Unavailable.answer(
+                        Unavailable.Reason.NO_LEADER, /* definite= */ true, "no other member is reachable"));
+    }
+
     CompletableFuture<Object> submit(Content.ForEvents command, int appendedEvents) {
         return whenAccepting(ClusterFormats.since(command), () -> {
             Optional<Unavailable> full = admission.checkEventRoom(command.size(), appendedEvents > 0, leads());
@@ -494,6 +515,11 @@ final class Replica {
         return peers.unreached();
     }
 
+    /** Implements {@link io.headgate.store.Member#time}. */
+    Optional<Instant> time() {
+        return peers.awaitsFirstReport() ? Optional.empty() : Optional.of(Instant.ofEpochMilli(wallMillis()));
+    }
+
     /** Returns the time with which to date events; see {@link MajorityTime}. */
     long wallMillis() {
         return peers.wallMillis();
@@ -602,7 +628,7 @@ final class Replica {
         }
         persistence.stop(stopReason);
         events.stop(stoppedError());
-        List.copyOf(formatWaits).forEach(wait -> wait.completeExceptionally(stoppedError()));
+        List.copyOf(postponed).forEach(wait -> wait.completeExceptionally(stoppedError()));
         if (sharedRead != null) {
             sharedRead.completeExceptionally(stoppedError());
             sharedRead = null;

@@ -11,7 +11,6 @@ import io.headgate.replica.disk.FileDisk;
 import io.headgate.replica.disk.PageThreads;
 import io.headgate.replica.disk.ResourceShortage;
 import io.headgate.replica.protocol.ClusterFormats;
-import io.headgate.replica.protocol.CommandBatch;
 import io.headgate.replica.protocol.PeerHandshake;
 import io.headgate.replica.protocol.PeerMessage;
 import io.headgate.replica.protocol.PeerMessage.RequestBody;
@@ -271,6 +270,11 @@ public final class RunningMember implements EventMember, AutoCloseable {
     }
 
     @Override
+    public CompletableFuture<Optional<Instant>> time() {
+        return onLoop(() -> CompletableFuture.completedFuture(replica.time()));
+    }
+
+    @Override
     public long round() {
         return replica.view().consensus().ballot().round();
     }
@@ -289,8 +293,7 @@ public final class RunningMember implements EventMember, AutoCloseable {
 
     @Override
     public CompletableFuture<Object> submitEventCommand(Bytes command, int appendedEvents) {
-        return onLoop(() ->
-                replica.submit(new CommandBatch.Content.ForEvents(replica.wallMillis(), command), appendedEvents));
+        return onLoop(() -> replica.submitEventCommand(command, appendedEvents));
     }
 
     @Override

@@ -2,7 +2,9 @@ package io.headgate.store;
 
 import io.headgate.store.auth.AuthFailure;
 import io.headgate.store.auth.AuthPrincipal;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -79,6 +81,11 @@ public interface Member {
     /** Returns the ids of the other members to which this one has no direct link in both directions. */
     default List<Long> unreached() {
         return List.of();
+    }
+
+    /** Returns the wall time on which most members agree; empty until this member has heard from another. */
+    default CompletableFuture<Optional<Instant>> time() {
+        return CompletableFuture.completedFuture(Optional.of(Instant.now()));
     }
 
     /** The leader of {@link #status} alone, 0 if this member knows none. */

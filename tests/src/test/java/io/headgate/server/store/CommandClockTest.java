@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.server.testing.NodeProcess;
 import io.headgate.server.testing.RunningStore;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.Counterparts;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,6 +66,55 @@ final class CommandClockTest {
                     .hasSize(3)
                     .allMatch(tomorrow::isAfter);
         }
+    }
+
+    @Test
+    void aCommandOnTheMemberWithTheWrongClockAsksTheOthers(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("shop.yaml"), "sites: { east: {} }");
+        List<String> clients =
+                Stream.generate(CommandClockTest::freeUrl).limit(3).toList();
+        List<String> peers = Stream.generate(CommandClockTest::freeUrl).limit(3).toList();
+        try (var wrong = member(directory, 0, clients, peers, ahead);
+                var second = member(directory, 1, clients, peers, Map.of());
+                var third = member(directory, 2, clients, peers, Map.of())) {
+            for (NodeProcess member : List.of(wrong, second, third)) {
+                member.await("ready");
+            }
+            String own = "--endpoints=" + clients.getFirst();
+            Await.until(
+                    "the members' client URLs",
+                    () -> clients.stream()
+                            .allMatch(RunningStore.headgate("store", "member", "list", own)
+                                    .out()::contains));
+
+            try (var apply = new NodeProcess(directory, ahead, List.of("apply", file.toString(), own))) {
+                assertThat(apply.awaitExit()).as(apply.said()).isZero();
+                assertThat(apply.said()).contains("this machine's clock is 10 days ahead of the store's");
+            }
+            assertThat(RunningStore.headgate("apply", file.toString(), own).err())
+                    .doesNotContain("clock");
+        }
+    }
+
+    private static String freeUrl() {
+        return "http://127.0.0.1:" + FreePorts.next();
+    }
+
+    private static NodeProcess member(
+            Path directory, int index, List<String> clients, List<String> peers, Map<String, String> environment)
+            throws IOException {
+        Path own = Files.createDirectory(directory.resolve("m" + index));
+        return new NodeProcess(
+                own,
+                environment,
+                List.of(
+                        "store",
+                        "serve",
+                        "--name=m" + index,
+                        "--data=" + own.resolve("data"),
+                        "--listen-client=" + clients.get(index),
+                        "--listen-peer=" + peers.get(index),
+                        "--cluster=m0=%s,m1=%s,m2=%s".formatted(peers.toArray())));
     }
 
     @Test

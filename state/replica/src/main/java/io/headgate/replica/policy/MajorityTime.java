@@ -7,9 +7,9 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The wall time with which a member dates events: its own, unless more members agree on another. An event from a clock
- * that is days behind would exceed its maximum age at once, while one from a clock that is ahead is only kept longer.
- * So the later time wins a tie. Sans-I/O; confined to the replica's thread.
+ * The wall time with which a member dates events and certificates: its own, unless more members agree on another. An
+ * event from a clock that is days behind would exceed its maximum age at once, while one from a clock that is ahead is
+ * only kept longer. So the later time wins a tie. Sans-I/O; confined to the replica's thread.
  */
 public final class MajorityTime {
     /** Each peer's wall time minus this member's monotonic time. It remains valid while the peer is down. */
