@@ -1,5 +1,6 @@
 package io.headgate.cli.cluster.check;
 
+import io.headgate.base.ErrorText;
 import io.headgate.certificates.order.StoredCertificates;
 import io.headgate.fleet.config.ConfigRevision;
 import io.headgate.fleet.membership.NodeRegistry;
@@ -50,7 +51,7 @@ record ClusterSnapshot(
         /** Returns whether the TLS handshake with it failed, on either side, because of a certificate's dates. */
         boolean failsOnCertificateDates() {
             return state.failure().contains("certificate_expired")
-                    || state.failure().contains("a clock is wrong");
+                    || state.failure().contains(ErrorText.OR_WRONG_CLOCK);
         }
 
         String subject() {
