@@ -200,6 +200,12 @@ public record ScalingConfig(
                 /* spendsBudget= */ false,
                 Duration.ofMinutes(3),
                 /* resumeAfter= */ null);
+
+        /** Returns the default of {@code ready}. Replicas that need nearly all of it would often be rolled back. */
+        public static Duration defaultReady(Duration startUp) {
+            boolean isTight = startUp.multipliedBy(3).dividedBy(2).compareTo(DEFAULT.ready) > 0;
+            return isTight ? startUp.multipliedBy(2) : DEFAULT.ready;
+        }
     }
 
     /**

@@ -310,7 +310,7 @@ final class ScalingReader {
         }
         Duration evaluate = policy == Policy.FORECAST ? Behavior.FORECAST_EVALUATE : otherwise.evaluate();
         Duration startUp = section.duration("start-up", otherwise.startUp(), Behavior.START_UP);
-        boolean startsSlowly = policy == Policy.FORECAST && startUp.compareTo(otherwise.ready()) >= 0;
+        Duration ready = policy == Policy.FORECAST ? Behavior.defaultReady(startUp) : otherwise.ready();
         var behavior = new Behavior(
                 small,
                 longer(small, large),
@@ -318,7 +318,7 @@ final class ScalingReader {
                 section.duration("evaluate", evaluate, Behavior.EVALUATE),
                 section.duration("cool-down", otherwise.coolDown(), Behavior.COOL_DOWN),
                 section.duration("drain", otherwise.drain(), Behavior.DRAIN),
-                section.duration("ready", startsSlowly ? startUp.multipliedBy(2) : otherwise.ready(), Behavior.READY),
+                section.duration("ready", ready, Behavior.READY),
                 section.read("watermarks", otherwise.watermarks(), value -> value.object(ScalingReader::watermarks)),
                 section.read("loss-budget", otherwise.lossBudget(), value -> fraction(value, "0.001", "10")),
                 section.flag("spend-budget", otherwise.spendsBudget()),

@@ -74,7 +74,7 @@ final class SafeDefaultsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3m, 5", "8m, 16"})
+    @CsvSource({"3m, 5", "4m, 8", "8m, 16"})
     void replicasThatStartSlowlyGetTimeToBecomeReady(String startUp, int readyMinutes) {
         String scaling = """
             scaling:

@@ -31,9 +31,9 @@ final class ConfigurationBlock {
             }
             append(yaml, "start-up", DurationBounds.format(forecast.startUp()));
         }
-        // Replicas that need nearly all of the default would often be rolled back.
-        if (startUp.multipliedBy(3).dividedBy(2).compareTo(Behavior.DEFAULT.ready()) > 0) {
-            append(yaml, "ready", DurationBounds.format(startUp.multipliedBy(2)));
+        Duration ready = Behavior.defaultReady(startUp);
+        if (!ready.equals(Behavior.DEFAULT.ready())) {
+            append(yaml, "ready", DurationBounds.format(ready));
         }
         Windows windows = settings.windows();
         if (!windows.equals(RecommenderSettings.DEFAULT.windows())) {
