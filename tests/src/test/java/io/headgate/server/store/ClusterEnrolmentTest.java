@@ -353,4 +353,28 @@ final class ClusterEnrolmentTest {
         succeed(join + place);
         succeed(join + place);
     }
+
+    @Test
+    void anApplicationKeepsItsContextWhenItsClusterIsRebuiltAtTheSameAddress() throws Exception {
+        init();
+        String place = " --name pat --context pat";
+        assertThat(launch("pat", joinCommand("patroni") + place).awaitExit()).isZero();
+        Path authorities = directory.resolve("credentials/pat/ca.pem");
+        String before = Files.readString(authorities);
+        Objects.requireNonNull(processes.get("m1")).close();
+        Files.move(directory.resolve("m1"), directory.resolve("lost"));
+
+        NodeProcess init = launch("init", "cluster init --address 127.0.0.1 --context rebuilt" + placeOf("m1"));
+        assertThat(init.awaitExit()).as(init.said()).isZero();
+        operator = credentials(directory.resolve("credentials/rebuilt"));
+        start("m1");
+        Await.until(
+                Duration.ofMinutes(1),
+                () -> "m1",
+                () -> run("cluster list" + operator).exitCode() == 0);
+        NodeProcess join = launch("pat", joinCommand("patroni") + place);
+
+        assertThat(join.awaitExit()).as(join.said()).isZero();
+        assertThat(authorities).content().isNotEqualTo(before);
+    }
 }

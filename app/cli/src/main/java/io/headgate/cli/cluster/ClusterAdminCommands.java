@@ -321,7 +321,8 @@ final class ClusterAdminCommands {
                     if (deadlineNanos - System.nanoTime() <= 0) {
                         throw new IOException("the rotation continues, and waits for " + behind + ". For a client, a"
                                 + " pipeline or an application, run headgate cluster renew with its credentials."
-                                + " Remove machines that are gone, or use --finish.");
+                                + " Remove machines that are gone, or use --finish. It ends by itself, which"
+                                + " headgate cluster list shows; after that, this command starts another.");
                     }
                     work.isAt(() -> "waiting for " + behind);
                     Thread.sleep(1_000);

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +77,7 @@ public final class ClusterAuthority {
         repository.update(state -> state.trust().authorities().isEmpty()
                 ? state.withTrust(new EnrolmentState.Trust(
                         lifetime.toSeconds(),
-                        List.of(ClusterCa.generate(ClusterCa.newId(random), List.of(founder), null, Instant.now()))))
+                        List.of(ClusterCa.generate(ClusterCa.newId(random), List.of(founder), null, now()))))
                 : state);
         return enrol(founder);
     }
@@ -96,7 +97,7 @@ public final class ClusterAuthority {
      */
     EnrolmentState check(JoinToken token, EnrolledMachine machine, @Nullable X509Certificate presented) {
         EnrolmentState state = repository.newest();
-        var _ = state.join(token, machine, Instant.now());
+        var _ = state.join(token, machine, now());
         boolean isHandMade = presented != null && state.isHandMade(presented);
         String name = machine.name();
         if (presented == null
@@ -127,7 +128,7 @@ public final class ClusterAuthority {
             throws GeneralSecurityException {
         String sealingKeys = sealingKeysFor(machine, sealing, check(token, machine, presented));
         EnrolmentState after = repository.update(state -> {
-            EnrolmentState joined = shareCa(state.join(token, machine, Instant.now()), machine);
+            EnrolmentState joined = shareCa(state.join(token, machine, now()), machine);
             return presented != null && state.isHandMade(presented)
                     ? joined.keepingHosts(machine.name(), presented)
                     : joined;
@@ -203,17 +204,33 @@ public final class ClusterAuthority {
                 .findAny()
                 .orElseThrow(() -> EnrolmentRejected.here(self + " does not know the certificate's CA"));
         boolean mayRenew = isRequested || entry.machine().role() != MachineRole.PIPELINE;
-        if (mayRenew && state.needsRenewal(current, Instant.now())) {
+        Optional<Instant> agreed = MachineAccounts.await(member.time());
+        Instant now = agreed.orElseGet(Instant::now);
+        if (mayRenew && state.needsRenewal(current, now)) {
+            // Only a member that cannot connect with its certificate trusts its own clock.
+            if (agreed.isEmpty() && (!entry.machine().name().equals(self) || isValid(current, now))) {
+                throw EnrolmentRejected.here(self + " has not compared its clock with another member's yet");
+            }
             return grant(state, issue(state, entry.machine()), /* sealingKeys= */ null);
         }
         Instant expiry = current.getNotAfter().toInstant();
         if (member.leader() != 0
                 && (!entry.ca().equals(ca.id()) || entry.expiresSeconds() != expiry.getEpochSecond())
-                && ConfirmationPolicy.isKept(state, entry, CertificateValidity.of(current), isRequested, Instant.now())
+                && ConfirmationPolicy.isKept(state, entry, CertificateValidity.of(current), isRequested, now)
                 && !awaitsRestart(state, entry)) {
             state = repository.update(before -> before.confirm(entry.machine().name(), ca.id(), expiry));
         }
         return grant(state, /* chain= */ null, /* sealingKeys= */ null);
+    }
+
+    private static boolean isValid(X509Certificate certificate, Instant now) {
+        CertificateValidity validity = CertificateValidity.of(certificate);
+        return !now.isBefore(validity.from()) && now.isBefore(validity.until());
+    }
+
+    /** Returns the time of most members, so that one wrong clock dates nothing that other machines use. */
+    private Instant now() {
+        return MachineAccounts.await(member.time()).orElseGet(Instant::now);
     }
 
     /** kube-apiserver reads its CA file only when it starts, so new files alone do not change it over. */
@@ -233,7 +250,7 @@ public final class ClusterAuthority {
         return ca.issue(
                 ca.open(self, key),
                 state.required(machine.name()),
-                Instant.now(),
+                now(),
                 Duration.ofSeconds(state.trust().lifetimeSeconds()));
     }
 
@@ -257,7 +274,7 @@ public final class ClusterAuthority {
         }
         ClusterCa ca = repository.newest().newestCa();
         var token = JoinToken.generate(call.role(), ClusterCa.pin(ca.certificate()), random);
-        Instant now = Instant.now();
+        Instant now = now();
         var stored = new EnrolmentState.Token(
                 call.role(),
                 token.secretHash(),
@@ -294,7 +311,7 @@ public final class ClusterAuthority {
             case EnrolmentCall.RotateCa _ -> repository.update(this::rotate);
             case EnrolmentCall.RetireCa _ -> retire();
         };
-        return ClusterInventory.of(after, Instant.now());
+        return ClusterInventory.of(after, now());
     }
 
     private EnrolmentState retire() {
@@ -355,7 +372,7 @@ public final class ClusterAuthority {
                 ? state
                 : state.withAuthorities(List.of(
                         old,
-                        ClusterCa.generate(
-                                ClusterCa.newId(random), state.members(), old.open(self, key), Instant.now())));
+                        ClusterCa.generate(ClusterCa.newId(random), state.members(), old.open(self, key), now())
+                                .after(old)));
     }
 }

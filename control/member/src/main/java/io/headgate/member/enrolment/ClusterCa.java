@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * A cluster's CA as the store has it.
  *
  * @param certificate in PEM
- * @param crossCertificate the same key as the previous CA has certified it, in PEM; empty if there is none
+ * @param crossCertificate the same key as the previous CA has certified it, then that CA's own cross-certificates, in
+ *     PEM; empty if there is none. They outlast the rotation, for programs that read their CA file only at the start.
  * @param sealedKeys the private key, sealed to each member's key, by the member's name
  */
 record ClusterCa(String id, String certificate, String crossCertificate, SortedMap<String, String> sealedKeys) {
@@ -46,6 +47,9 @@ record ClusterCa(String id, String certificate, String crossCertificate, SortedM
 
     /** Certificates start this much early, or a tenth of their lifetime if that is less, because clocks differ. */
     private static final Duration BACKDATING = Duration.ofMinutes(5);
+
+    /** A program that has missed more rotations than this must be restarted. */
+    private static final int MAX_CROSS_CERTIFICATES = 3;
 
     ClusterCa {
         sealedKeys = Collections.unmodifiableSortedMap(new TreeMap<>(sealedKeys));
@@ -71,6 +75,18 @@ record ClusterCa(String id, String certificate, String crossCertificate, SortedM
         }
         String cross = previous == null ? "" : CertifiedKey.pem(List.of(previous.crossSign(own.leaf())));
         return new ClusterCa(id, own.certificatesPem(), cross, sealed);
+    }
+
+    /** Continues the chain of cross-certificates with that of the previous CA. */
+    ClusterCa after(ClusterCa previous) throws GeneralSecurityException {
+        List<X509Certificate> chain = Stream.concat(crossCertificates(), previous.crossCertificates())
+                .limit(MAX_CROSS_CERTIFICATES)
+                .toList();
+        return new ClusterCa(id, certificate, CertifiedKey.pem(chain), sealedKeys);
+    }
+
+    private Stream<X509Certificate> crossCertificates() {
+        return crossCertificate.isEmpty() ? Stream.empty() : parseAll(crossCertificate).stream();
     }
 
     private static String seal(String id, CertifiedKey ca, EnrolledMachine member) throws GeneralSecurityException {
@@ -119,7 +135,9 @@ record ClusterCa(String id, String certificate, String crossCertificate, SortedM
         Duration early = Collections.min(List.of(BACKDATING, lifetime.dividedBy(10)));
         X509Certificate leaf = opened.certifyMachine(
                 machine.name(), machine.role().unit(), hosts, machine.key(), now.minus(early), lifetime.plus(early));
-        return CertifiedKey.pem(List.of(leaf)) + crossCertificate;
+        Stream<X509Certificate> lasting =
+                crossCertificates().takeWhile(each -> !each.getNotAfter().before(leaf.getNotAfter()));
+        return CertifiedKey.pem(Stream.concat(Stream.of(leaf), lasting).toList());
     }
 
     /** Returns a key for the fingerprints of carried secrets. Only members can derive it, and it opens nothing. */

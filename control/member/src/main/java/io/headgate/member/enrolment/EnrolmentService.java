@@ -151,6 +151,10 @@ public final class EnrolmentService implements ClientGate, AutoCloseable {
         if (next.trust().authorities().size() != before.trust().authorities().size()) {
             renewal.wake();
         }
+        if (before.isRotating() && !next.isRotating()) {
+            audit.accept("the rotation of the CA has ended, and only CA "
+                    + next.newestCa().id() + " is trusted");
+        }
     }
 
     @Override

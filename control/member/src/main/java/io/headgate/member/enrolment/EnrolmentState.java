@@ -333,8 +333,7 @@ record EnrolmentState(
         ClusterCa ca = newestCa();
         var usable = new TreeMap<>(tokens);
         usable.values().removeIf(token -> isRotating() && !ca.id().equals(token.ca()));
-        return new EnrolmentState(trust, machines, usable, removed)
-                .withAuthorities(List.of(new ClusterCa(ca.id(), ca.certificate(), "", ca.sealedKeys())));
+        return new EnrolmentState(trust, machines, usable, removed).withAuthorities(List.of(ca));
     }
 
     /**

@@ -87,8 +87,7 @@ public final class JoinProcedure {
             }
             EnrolmentCall.Probed cluster = probe(contact, machine.address(), List.of());
             if (credentials.isInstalled() && !cluster.known()) {
-                throw new EnrolmentRejected(
-                        credentials.directory() + " belongs to another cluster. Choose another --data or --context.");
+                requireReplaceable(credentials, cluster.members());
             }
             for (EnrolledMachine member : cluster.members()) {
                 if (!member.name().equals(machine.name()) && isReachable(member, ports)) {
@@ -115,6 +114,18 @@ public final class JoinProcedure {
             } catch (IOException e) {
                 warnings.accept("a member has not confirmed the new certificate: " + ErrorText.of(e));
             }
+        }
+    }
+
+    /** A client's credentials may be replaced if their cluster has been rebuilt: this one has a member's address. */
+    private void requireReplaceable(MachineCredentials credentials, List<EnrolledMachine> members) throws IOException {
+        String other = credentials.directory() + " belongs to another cluster. ";
+        if (machine.role().votes() || machine.role().serves()) {
+            throw new EnrolmentRejected(other + "Choose another --data.");
+        }
+        if (members.stream().map(EnrolledMachine::endpoint).noneMatch(credentials.members()::contains)) {
+            throw new EnrolmentRejected(other + "Choose another --context. If that cluster is gone, first delete the"
+                    + " directory, and its context from your contexts file.");
         }
     }
 

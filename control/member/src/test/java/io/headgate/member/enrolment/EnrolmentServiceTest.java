@@ -2,6 +2,7 @@ package io.headgate.member.enrolment;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.headgate.base.Json;
@@ -12,9 +13,11 @@ import io.headgate.pki.PemFile;
 import io.headgate.store.Bytes;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.KeyRange;
+import io.headgate.store.Member;
 import io.headgate.store.auth.AuthUser;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -22,12 +25,21 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.cert.CertPath;
+import java.security.cert.CertPathValidator;
+import java.security.cert.CertificateFactory;
+import java.security.cert.PKIXParameters;
+import java.security.cert.TrustAnchor;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,13 +52,26 @@ final class EnrolmentServiceTest {
     private final Path directory;
     private final EnrolmentService service;
 
+    /** The time by which most members are ahead of this one; null if it has not heard from them. */
+    private volatile @Nullable Duration majorityOffset = Duration.ZERO;
+
     EnrolmentServiceTest(@TempDir Path directory) throws IOException, GeneralSecurityException {
         this.directory = directory;
         var own = new MachineCredentials(directory.resolve("ephemeral"));
         EnrolledMachine self = machine("ephemeral", MachineRole.MEMBER);
         own.installPlaceholder(self);
-        service = new EnrolmentService(member, self.name(), own);
+        service = new EnrolmentService(withMajorityTime(), self.name(), own);
         own.install(service.authority().found(self, Duration.ofDays(1)));
+    }
+
+    private Member withMajorityTime() {
+        return (Member) Proxy.newProxyInstance(
+                Member.class.getClassLoader(),
+                new Class<?>[] {Member.class},
+                (_, method, arguments) -> method.getName().equals("time")
+                        ? CompletableFuture.completedFuture(
+                                Optional.ofNullable(majorityOffset).map(Instant.now()::plus))
+                        : method.invoke(member, arguments));
     }
 
     @AfterEach
@@ -178,6 +203,38 @@ final class EnrolmentServiceTest {
         connected.set(0, kubernetes.leaf());
         renew(kubernetes, /* isRequested= */ true);
         assertThat(inventory().authorities()).hasSize(1);
+    }
+
+    @Test
+    void aProgramThatKeepsTheFirstCaInMemoryAcceptsTheMemberAfterRotations() throws Exception {
+        var own = new MachineCredentials(directory.resolve("ephemeral"));
+        var first = new TrustAnchor(ClusterCa.parse(Files.readString(own.authorities())), /* nameConstraints= */ null);
+        beginRotation();
+        beginRotation();
+        assertThat(inventory().authorities()).hasSize(1);
+        own.install(service.authority().enrol(machine("ephemeral", MachineRole.MEMBER)));
+
+        var parameters = new PKIXParameters(Set.of(first));
+        parameters.setRevocationEnabled(false);
+        CertPath chain = CertificateFactory.getInstance("X.509")
+                .generateCertPath(PemFile.read(own.certificate()).certificates());
+        assertThat(chain.getCertificates()).hasSize(3);
+        assertThatNoException()
+                .isThrownBy(() -> CertPathValidator.getInstance("PKIX").validate(chain, parameters));
+    }
+
+    @Test
+    void aMemberWhoseClockIsAheadDatesCertificatesByTheOthers() throws Exception {
+        majorityOffset = Duration.ofDays(-50);
+        MachineCredentials patroni = join(MachineRole.PATRONI);
+        X509Certificate issued = patroni.leaf();
+        assertThat(issued.getNotBefore().toInstant()).isBefore(Instant.now().minus(Duration.ofDays(50)));
+
+        renew(patroni, /* isRequested= */ true);
+        assertThat(patroni.leaf()).isEqualTo(issued);
+
+        majorityOffset = null;
+        assertThatThrownBy(() -> renew(patroni, /* isRequested= */ true)).hasMessageContaining("compared its clock");
     }
 
     @Test
