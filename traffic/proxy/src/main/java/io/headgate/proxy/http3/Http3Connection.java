@@ -412,15 +412,21 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
             sendControl(new DefaultHttp3GoAwayFrame(nextStreamId), /* isOptional= */ false);
             List.copyOf(streams).forEach(Http3Stream::stopLingering);
             pollSoon();
-        } else if (!streams.isEmpty()) {
-            lastOpenNanos = nowNanos;
-        } else if (nowNanos - transport.receivedNanos() > SILENCE_NANOS
-                || nowNanos - lastOpenNanos > listener.idleTimeoutNanos()) {
-            // The client has left, or does not acknowledge its last responses.
+        } else if (hasLeft(nowNanos)) {
             close(Http3ErrorCode.H3_NO_ERROR);
             return;
+        } else if (!streams.isEmpty()) {
+            lastOpenNanos = nowNanos;
         }
         worker.wheel().arm(idleTimer, nowNanos + CHECK_NANOS);
+    }
+
+    /** Returns whether the client of a drain acknowledges neither its last responses nor a keepalive. */
+    private boolean hasLeft(long nowNanos) {
+        long silentNanos = nowNanos - transport.receivedNanos();
+        return streams.isEmpty()
+                ? silentNanos > SILENCE_NANOS || nowNanos - lastOpenNanos > listener.idleTimeoutNanos()
+                : silentNanos > keepaliveNanos + SILENCE_NANOS;
     }
 
     @Override

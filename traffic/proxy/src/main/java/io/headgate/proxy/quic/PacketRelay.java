@@ -14,6 +14,8 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
@@ -38,16 +40,15 @@ final class PacketRelay extends TimerWheel.Timer {
     private static final int MAX_PREFIX_BYTES = 2 * 17 + 4;
     private static final int DATAGRAMS_PER_ITERATION = 16;
 
+    /** Packets wait for a receiver that is behind, because a client does not repeat a lost CONNECTION_CLOSE. */
+    private static final int MAX_QUEUED_DATAGRAMS = 16;
+
     /** Sockets to receivers are closed this long after their last use. */
     private static final long IDLE_NANOS = 5_000_000_000L;
 
     private final ProxyWorker worker;
-    private final Map<Integer, Socket> receivers = new HashMap<>();
-
-    /** The packets for {@link #pendingFor}; null if there are none. */
-    private @Nullable ByteBuf pending;
-
-    private int pendingFor;
+    private final Map<Integer, Outbox> receivers = new HashMap<>();
+    private long forwardedNanos;
     private @Nullable Inbox inbox;
 
     PacketRelay(ProxyWorker worker) {
@@ -60,27 +61,18 @@ final class PacketRelay extends TimerWheel.Timer {
 
     /** Queues a packet until {@link #flush}. Returns false if no process has that endpoint. */
     boolean forward(int endpoint, InetSocketAddress sender, InetAddress local, ByteBuf packet) {
-        if (pending != null
-                && (pendingFor != endpoint || pending.writableBytes() < MAX_PREFIX_BYTES + packet.readableBytes())) {
-            flush();
-        }
-        try {
-            if (!receivers.containsKey(endpoint)) {
-                receivers.put(endpoint, connect(endpoint));
+        Outbox outbox = receivers.get(endpoint);
+        if (outbox == null) {
+            try {
+                outbox = new Outbox(connect(endpoint));
+            } catch (IOException e) {
+                // After another failure, such as a lack of descriptors, the connection may still exist.
+                return !(e instanceof ConnectException);
             }
-        } catch (IOException e) {
-            // After another failure, such as a lack of descriptors, the connection may still exist.
-            return !(e instanceof ConnectException);
+            receivers.put(endpoint, outbox);
         }
-        worker.wheel().arm(this, worker.recentNanos() + IDLE_NANOS);
-        if (pending == null) {
-            pending = worker.allocator().directBuffer(DATAGRAM_BYTES, DATAGRAM_BYTES);
-            pendingFor = endpoint;
-        }
-        put(pending, sender.getAddress()).writeShort(sender.getPort());
-        put(pending, local)
-                .writeShort(packet.readableBytes())
-                .writeBytes(packet, packet.readerIndex(), packet.readableBytes());
+        forwardedNanos = worker.recentNanos();
+        outbox.add(sender, local, packet);
         return true;
     }
 
@@ -100,22 +92,14 @@ final class PacketRelay extends TimerWheel.Timer {
         }
     }
 
-    /** Sends the queued packets. They are lost if their receiver is behind or has exited. */
+    /** Sends the queued packets, and retries at the next tick if their receiver is behind. */
     void flush() {
-        ByteBuf datagram = pending;
-        Socket receiver = datagram == null ? null : receivers.get(pendingFor);
-        if (datagram == null || receiver == null) {
+        if (receivers.isEmpty()) {
             return;
         }
-        pending = null;
-        try {
-            var _ = receiver.sendAddress(datagram.memoryAddress(), 0, datagram.writerIndex());
-        } catch (IOException _) {
-            receivers.remove(pendingFor);
-            close(receiver);
-        } finally {
-            datagram.release();
-        }
+        receivers.values().removeIf(outbox -> !outbox.send());
+        boolean isBehind = receivers.values().stream().anyMatch(outbox -> !outbox.datagrams.isEmpty());
+        worker.wheel().arm(this, isBehind ? worker.recentNanos() : forwardedNanos + IDLE_NANOS);
     }
 
     /** Starts to receive the packets that other processes read for {@code endpoint}, unless it does already. */
@@ -134,14 +118,22 @@ final class PacketRelay extends TimerWheel.Timer {
 
     @Override
     public void expired(long nowNanos) {
-        flush();
-        receivers.values().forEach(this::close);
+        if (nowNanos - forwardedNanos < IDLE_NANOS) {
+            flush();
+        } else {
+            closeOutboxes();
+        }
+    }
+
+    private void closeOutboxes() {
+        receivers.values().forEach(Outbox::close);
         receivers.clear();
     }
 
     void close() {
+        flush();
+        closeOutboxes();
         worker.wheel().remove(this);
-        expired(worker.recentNanos());
         if (inbox != null) {
             inbox.close();
         }
@@ -152,6 +144,49 @@ final class PacketRelay extends TimerWheel.Timer {
             socket.close();
         } catch (IOException e) {
             worker.connectionError(e);
+        }
+    }
+
+    private final class Outbox {
+        private final Socket socket;
+        private final Deque<ByteBuf> datagrams = new ArrayDeque<>();
+
+        Outbox(Socket socket) {
+            this.socket = socket;
+        }
+
+        void add(InetSocketAddress sender, InetAddress local, ByteBuf packet) {
+            int bytes = packet.readableBytes();
+            if (datagrams.isEmpty() || datagrams.getLast().writableBytes() < MAX_PREFIX_BYTES + bytes) {
+                if (datagrams.size() == MAX_QUEUED_DATAGRAMS) {
+                    return;
+                }
+                datagrams.add(worker.allocator().directBuffer(DATAGRAM_BYTES, DATAGRAM_BYTES));
+            }
+            ByteBuf last = datagrams.getLast();
+            put(last, sender.getAddress()).writeShort(sender.getPort());
+            put(last, local).writeShort(bytes).writeBytes(packet, packet.readerIndex(), bytes);
+        }
+
+        /** Sends as much as the receiver takes. Closes this and returns false if it has exited. */
+        boolean send() {
+            try {
+                for (ByteBuf first = datagrams.peek();
+                        first != null && socket.sendAddress(first.memoryAddress(), 0, first.writerIndex()) > 0;
+                        first = datagrams.peek()) {
+                    datagrams.remove().release();
+                }
+                return true;
+            } catch (IOException _) {
+                close();
+                return false;
+            }
+        }
+
+        void close() {
+            datagrams.forEach(ByteBuf::release);
+            datagrams.clear();
+            PacketRelay.this.close(socket);
         }
     }
 

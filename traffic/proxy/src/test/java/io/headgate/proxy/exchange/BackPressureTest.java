@@ -2,7 +2,6 @@ package io.headgate.proxy.exchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.proxy.Proxy;
 import io.headgate.proxy.testing.RawHttp1Connection;
 import io.headgate.proxy.testing.RawHttp2Connection;
 import io.headgate.proxy.testing.RunningProxy;
@@ -16,7 +15,6 @@ import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Error;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -27,7 +25,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
  * Checks backpressure: a slow peer slows down the other side, so the data buffered in the proxy is bounded for any body
@@ -271,13 +268,8 @@ class BackPressureTest {
         return wire;
     }
 
-    /** Advances the timer wheels. It uses reflection because a proxy exposes neither its clock nor its workers. */
     private void fireTimersDueIn(Duration time) throws Exception {
-        var workers =
-                (List<?>) ReflectionSupport.tryToReadFieldValue(Proxy.class.getDeclaredField("workers"), proxy.proxy())
-                        .getNonNull();
-        for (Object each : workers) {
-            var worker = (ProxyWorker) each;
+        for (ProxyWorker worker : proxy.workerList()) {
             worker.loop()
                     .submit(() -> worker.wheel().advance(System.nanoTime() + time.toNanos()))
                     .get();

@@ -297,6 +297,21 @@ final class Http3StreamLifeTest extends Http3TestBase {
         }
     }
 
+    @Test
+    @Tag("exhaustive")
+    void aDrainDoesNotWaitForTheRequestOfAClientThatHasVanished() throws Exception {
+        configuration.listenerTimeouts(LONG, LONG, LONG);
+        try (var gateway = new UdpForwarder(quicAddress(proxy.serve(configuration)));
+                var client = new RawHttp3Connection.Options().idleTimeout(LONG).connect(gateway.address())) {
+            var _ = client.get("/hold");
+            var _ = endpoint.held();
+            gateway.dropReplies(true);
+            proxy.proxy().beginDrain();
+
+            assertThat(proxy.proxy().awaitDrained(Duration.ofSeconds(40))).isTrue();
+        }
+    }
+
     // -----------------------------------------------------------------------------------------------------------------
     // Leaks.
 

@@ -8,8 +8,10 @@ import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.stats.EndpointStats;
 import io.headgate.proxy.stats.ListenerStats;
 import io.headgate.proxy.stats.ProxyEvent;
+import io.headgate.proxy.worker.ProxyWorker;
 import io.headgate.testkit.TestWorkers;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -118,5 +120,13 @@ public final class RunningProxy implements AutoCloseable {
             isClosed = true;
             proxy.close();
         }
+    }
+
+    /** Returns the workers by reflection, because a proxy does not expose them. */
+    public List<ProxyWorker> workerList() throws NoSuchFieldException, IllegalAccessException {
+        Field field = Proxy.class.getDeclaredField("workers");
+        field.setAccessible(true);
+        return ((List<?>) field.get(proxy()))
+                .stream().map(ProxyWorker.class::cast).toList();
     }
 }
