@@ -77,6 +77,7 @@ public final class SplicePipe {
         private final Deque<SplicePipe> idle = new ConcurrentLinkedDeque<>();
         private final int maxPipes;
         private final AtomicInteger open = new AtomicInteger();
+        private volatile boolean isUsed;
 
         /**
          * @param maxPipes the limit on open pipes; each receiver that is slower than its sender holds one
@@ -87,6 +88,9 @@ public final class SplicePipe {
 
         /** Returns an empty pipe, or null if none is available and the caller must copy instead. */
         public @Nullable SplicePipe take() {
+            if (!isUsed) {
+                isUsed = true;
+            }
             SplicePipe free = idle.poll();
             if (free != null || open.getAndUpdate(count -> Math.min(count + 1, maxPipes)) == maxPipes) {
                 return free;
@@ -113,6 +117,14 @@ public final class SplicePipe {
                 open.decrementAndGet();
                 pipe.close();
             }
+        }
+
+        /** Closes the idle pipes if none has been taken since the last call. */
+        public void trim() {
+            if (!isUsed) {
+                close();
+            }
+            isUsed = false;
         }
 
         /** Closes the idle pipes. */

@@ -94,6 +94,8 @@ public final class ProxyWorker {
     /** Half of the 256 pipes of this size that Linux allows an unprivileged user: a handover runs two processes. */
     private static final int SPLICE_PIPES = 128;
 
+    private static final int IDLE_PIPE_SECONDS = 5;
+
     private final int index;
     private final EventLoop loop;
     private final ProxyEvent.Sink events;
@@ -245,6 +247,9 @@ public final class ProxyWorker {
             isTicking = true;
             tick();
             loop.scheduleAtFixedRate(this::tick, TimerWheel.TICK_MILLIS, TimerWheel.TICK_MILLIS, TimeUnit.MILLISECONDS);
+            if (index == 0) {
+                loop.scheduleWithFixedDelay(splicePipes::trim, IDLE_PIPE_SECONDS, IDLE_PIPE_SECONDS, TimeUnit.SECONDS);
+            }
         }
     }
 

@@ -2,6 +2,7 @@ package io.headgate.proxy.io;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.epoll.Epoll;
 import io.netty.channel.unix.FileDescriptor;
 import java.io.File;
 import java.io.IOException;
@@ -12,12 +13,18 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 @EnabledOnOs(OS.LINUX)
 class SplicePipeTest {
+    @BeforeAll
+    static void loadTheNativeLibrary() {
+        Epoll.ensureAvailability();
+    }
+
     /** Whoever gets none copies. */
     @Test
     void thereAreNoMoreThanAllowedAndAnEmptyOneIsUsedAgain() {
@@ -45,6 +52,23 @@ class SplicePipeTest {
         }
         // The virtual machine may open one of its own meanwhile.
         assertThat(openPipes()).isLessThan(before + 10);
+    }
+
+    @Test
+    void idlePipesAreClosedAfterAnIntervalWithoutUse() {
+        try (SplicePipe.Pool pool = new SplicePipe.Pool(1)) {
+            SplicePipe pipe = Objects.requireNonNull(pool.take());
+            pipe.release();
+            pool.trim();
+            assertThat(pool.take()).isSameAs(pipe);
+            pipe.release();
+            pool.trim();
+            pool.trim();
+
+            SplicePipe next = Objects.requireNonNull(pool.take());
+            assertThat(next).isNotSameAs(pipe);
+            next.release();
+        }
     }
 
     private static long openPipes() throws IOException {
