@@ -14,14 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A constant population of slow and aborting clients. Each slot keeps its protocol and kind, and gets a new client
- * shortly after the previous one has ended. One timer visits every slot once per second. One thread calls the methods;
+ * a pause after the previous one has ended. One timer visits every slot once per second. One thread calls the methods;
  * the state belongs to the event loop.
  */
 final class ClientCrowd implements AutoCloseable {
     private static final int TICKS_PER_SECOND = 20;
     private static final int TICK_MILLIS = 1000 / TICKS_PER_SECOND;
-
-    // A slot starts at its first visit after these times, which adds up to a second.
 
     /** Clients have many addresses, as on the Internet, which also avoids a shortage of ports. */
     private static final int SOURCE_ADDRESSES = 250;
@@ -31,13 +29,12 @@ final class ClientCrowd implements AutoCloseable {
     private final List<Slot> slots = new ArrayList<>();
     private final Map<CrowdTally.Key, Long> counts = new HashMap<>();
     private final long startNanos;
+    private final int pauseMillis;
     private int tick;
     private int openClients;
     private boolean isStopping;
 
     /** Starts the clients. Without HTTP/3 in the subject, its clients use HTTP/2. */
-    private final int pauseMillis;
-
     ClientCrowd(OverloadSite site, OverloadSettings settings, boolean hasHttp3) throws SSLException {
         pauseMillis = 1000 * settings.pauseSeconds();
         connector = new ClientConnector("crowd", site);

@@ -27,6 +27,7 @@ public final class OverloadBenchmark {
             "sizes",
             "seconds",
             "settle",
+            "pause",
             "clients",
             "kinds",
             "protocols",
