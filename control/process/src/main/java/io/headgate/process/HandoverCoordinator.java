@@ -160,8 +160,7 @@ public final class HandoverCoordinator {
         awaitPendingChange(say);
         CgroupMemory memory = cgroup.get();
         if (tickUnlessShortOf(memory, MIN_SUCCESSOR_BYTES) instanceof Input.Failed(var why)) {
-            events.publish(NodeEvent.Kind.PROBLEM, "handover failed, this process keeps serving: " + why);
-            manager.ready("serving; a handover failed: " + why);
+            reportFailure(why);
             return why;
         }
         try (var attempt = new Attempt(isWarmUpAllowed && hasRoomForWarmUp(memory, say), say)) {
@@ -179,6 +178,13 @@ public final class HandoverCoordinator {
                     ? attempt.problem
                     : "the new process has taken over with the last accepted configuration, because " + notAccepted;
         }
+    }
+
+    private void reportFailure(String why) {
+        events.publish(
+                NodeEvent.Kind.PROBLEM,
+                "handover failed" + (isStopped ? ": " : ", this process keeps serving: ") + why);
+        manager.ready("serving; a handover failed: " + why);
     }
 
     private static boolean hasRoomForWarmUp(CgroupMemory memory, Consumer<String> say) {
@@ -378,10 +384,7 @@ public final class HandoverCoordinator {
                 case Effect.GiveUp(var why) -> {
                     problem = why;
                     node.keepServing();
-                    events.publish(
-                            NodeEvent.Kind.PROBLEM,
-                            "handover failed" + (isStopped ? ": " : ", this process keeps serving: ") + why);
-                    manager.ready("serving; a handover failed: " + why);
+                    reportFailure(why);
                 }
             }
         }

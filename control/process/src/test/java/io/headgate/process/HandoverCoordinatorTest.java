@@ -236,6 +236,18 @@ class HandoverCoordinatorTest {
         assertThat(node.told).isEmpty();
     }
 
+    @Test
+    void noProcessIsStartedInACgroupThatHasNoRoomForIt() throws IOException {
+        System.setProperty(LaunchArguments.LAUNCHER, "/bin/sh");
+        Path started = folder.resolve("started");
+        HandoverCoordinator coordinator = inCgroupOf256MiB(new Node(), List.of("-c", ": >\"$0\"", started.toString()));
+        useMebibytes(200);
+
+        assertThat(coordinator.handOver(/* isWarmUpAllowed= */ true, _ -> {}))
+                .startsWith("there is too little memory for two processes");
+        assertThat(started).doesNotExist();
+    }
+
     private HandoverCoordinator inCgroupOf256MiB(Node node, List<String> arguments) throws IOException {
         Files.writeString(Files.createDirectories(folder.resolve("proc/self")).resolve("cgroup"), "0::/\n");
         Files.writeString(folder.resolve("memory.max"), Integer.toString(256 << 20));

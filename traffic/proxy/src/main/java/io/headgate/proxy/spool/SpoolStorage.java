@@ -6,7 +6,6 @@ import io.headgate.proxy.filter.WorkerLocal;
 import io.headgate.proxy.memory.MemoryPressure;
 import io.headgate.proxy.memory.MemoryUse;
 import io.headgate.proxy.memory.NodeMemory;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  *
  * @param maxFileBytes the limit of one body's file
  * @param maxDiskBytes the limit of {@code disk}, the space of all files
- * @param sparesDisk whether files leave a part of their file system free
+ * @param sparedBytes the part of their file system that files leave free
  * @param threads run the file operations
  */
 public record SpoolStorage(
@@ -29,7 +28,7 @@ public record SpoolStorage(
         long maxDiskBytes,
         NodeMemory memory,
         NodeBudget disk,
-        boolean sparesDisk,
+        long sparedBytes,
         Executor threads) {
     /** The names in {@link SharedResources}. */
     public static final String OF_REQUESTS = "requests";
@@ -54,20 +53,12 @@ public record SpoolStorage(
     private static final int THREADS = 4;
 
     public SpoolStorage(Path directory, long maxFileBytes, long maxDiskBytes, NodeMemory memory, Executor threads) {
-        this(
-                directory,
-                maxFileBytes,
-                maxDiskBytes,
-                memory,
-                spaceIn(directory, memory),
-                /* sparesDisk= */ false,
-                threads);
+        this(directory, maxFileBytes, maxDiskBytes, memory, spaceIn(directory, memory), /* sparedBytes= */ 0, threads);
     }
 
     /** Throws if a write would take the last of a disk that logs and the store may need. Blocks. */
     void requireFreeSpace() throws IOException {
-        File path = directory.toFile();
-        if (sparesDisk && path.getUsableSpace() < Math.min(MAX_SPARED_BYTES, path.getTotalSpace() / SPARED_DIVISOR)) {
+        if (sparedBytes > 0 && directory.toFile().getUsableSpace() < sparedBytes) {
             throw new IOException("its file system is nearly full");
         }
     }
@@ -108,7 +99,9 @@ public record SpoolStorage(
                 MAX_DISK_BYTES,
                 shared.memory(),
                 spaceIn(directory, shared.memory()),
-                /* sparesDisk= */ name.equals(OF_OPTIONAL),
+                name.equals(OF_OPTIONAL)
+                        ? Math.min(MAX_SPARED_BYTES, directory.toFile().getTotalSpace() / SPARED_DIVISOR)
+                        : 0,
                 threads);
     }
 }

@@ -95,6 +95,33 @@ final class SheddingTest {
     }
 
     @Test
+    void aFullNodeAdmitsOnlyAFewRequestsOfAConnection() throws IOException {
+        try (var client = RawHttp2Connection.client(proxy.proxy().localAddress(SnapshotBuilder.LISTENER))) {
+            client.roundTrip();
+            TestPressure.set(memory, MemoryPressure.FULL);
+            for (int id = 1; id <= 9; id += 2) {
+                client.headers(id, /* end= */ false, RawHttp2Connection.request("PUT", "/1", "content-length: 1"));
+            }
+
+            assertThat(client.over(9).text()).isEqualTo("503 Service Unavailable: memory\n");
+            assertThat(memory.counted(ShedAction.REJECTED_REQUEST)).isOne();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void anIdleHttp2ConnectionIsClosedWithAGoAway() throws IOException {
+        try (var client = RawHttp2Connection.client(proxy.proxy().localAddress(SnapshotBuilder.LISTENER))) {
+            client.roundTrip();
+            TestPressure.set(memory, MemoryPressure.SLOW);
+
+            client.until(() -> !client.goAways.isEmpty());
+            assertThat(client.goAways.getFirst().number(4)).as("the error code").isZero();
+            assertThat(memory.counted(ShedAction.CLOSED_IDLE)).isPositive();
+        }
+    }
+
+    @Test
     @Tag("slow")
     void aStalledDownloadIsResetAndLoggedWithTheReason() throws IOException {
         List<String> reasons = new CopyOnWriteArrayList<>();

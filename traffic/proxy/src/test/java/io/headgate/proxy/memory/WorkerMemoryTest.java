@@ -60,6 +60,14 @@ final class WorkerMemoryTest {
     }
 
     @Test
+    void theLoopsOwnDelayDoesNotAgeAConnection() {
+        busy("download", 1000);
+        TestPressure.set(account, MemoryPressure.CLOSE);
+        worker.tick(600 * TICK_NANOS);
+        assertThat(closed).isEmpty();
+    }
+
+    @Test
     void noMoreIsClosedThanTheExcessRequires() {
         ConnectionMemory steady = open("steady");
         for (int i = 0; i < 100; i++) {

@@ -4,6 +4,7 @@ import static io.headgate.proxy.spool.BodySpool.MEMORY_BYTES;
 import static io.headgate.proxy.spool.SpoolFile.EXTENT_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.proxy.filter.NodeBudget;
 import io.headgate.proxy.memory.MemoryPressure;
 import io.headgate.proxy.memory.MemoryUse;
 import io.headgate.proxy.memory.NodeMemory;
@@ -19,6 +20,8 @@ import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -144,6 +147,30 @@ final class BodySpoolTest {
         runTasks();
         assertThat(spool.writable()).isTrue();
         spool.close();
+    }
+
+    @Test
+    void aFileDoesNotTakeTheSpaceThatIsSpared() {
+        storage = new SpoolStorage(directory, 1 << 30, 1 << 30, memory, new NodeBudget(), Long.MAX_VALUE, tasks::add);
+        BodySpool spool = spool(/* isReplayable= */ false);
+        append(spool, MEMORY_BYTES + 1, MEMORY_BYTES + 1);
+        runTasks();
+
+        assertThat(spool.writable()).isFalse();
+        assertThat(readAll(spool)).isEqualTo(MEMORY_BYTES + 1);
+        spool.close();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void filesInATmpfsAreReservedAsMemoryAndStopGrowingUnderPressure() {
+        NodeBudget space = new SpoolStorage(Path.of("/dev/shm"), 1 << 30, 1 << 30, memory, tasks::add).disk();
+        assertThat(space.tryAcquire(EXTENT_BYTES, Long.MAX_VALUE)).isTrue();
+        assertThat(memory.reservedBytes(MemoryUse.SPOOLS)).isEqualTo(EXTENT_BYTES);
+
+        TestPressure.set(memory, MemoryPressure.SLOW);
+        assertThat(space.tryAcquire(EXTENT_BYTES, Long.MAX_VALUE)).isFalse();
+        space.release(EXTENT_BYTES);
     }
 
     @Test
