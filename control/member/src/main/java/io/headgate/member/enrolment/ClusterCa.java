@@ -4,6 +4,7 @@ import io.headgate.base.ErrorText;
 import io.headgate.base.Sha256;
 import io.headgate.configuration.tls.ClientAuthReader;
 import io.headgate.pki.CertificateIssuer;
+import io.headgate.pki.CertificateValidity;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.pki.PemFile;
 import io.headgate.pki.SealedBox;
@@ -135,8 +136,8 @@ record ClusterCa(String id, String certificate, String crossCertificate, SortedM
         Duration early = Collections.min(List.of(BACKDATING, lifetime.dividedBy(10)));
         X509Certificate leaf = opened.certifyMachine(
                 machine.name(), machine.role().unit(), hosts, machine.key(), now.minus(early), lifetime.plus(early));
-        Stream<X509Certificate> lasting =
-                crossCertificates().takeWhile(each -> !each.getNotAfter().before(leaf.getNotAfter()));
+        Stream<X509Certificate> lasting = crossCertificates()
+                .takeWhile(each -> !CertificateValidity.of(each).until().isBefore(now.plus(lifetime)));
         return CertifiedKey.pem(Stream.concat(Stream.of(leaf), lasting).toList());
     }
 
