@@ -17,6 +17,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is running but not ready"
           do: "Run headgate status for the reason."
+      - alert: HeadgateShedsLoad
+        expr: sum by (job, instance) (rate(headgate_memory_shed_total{action!="closed-idle"}[5m])) > 0
+        for: 5m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} is short of memory, and gives up requests"
+          do: "Run headgate status for the uses of its memory. Raise its limit, or add nodes."
 
       # A drained site is not an outage.
       - alert: HeadgateSiteDown

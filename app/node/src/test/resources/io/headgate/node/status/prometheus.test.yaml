@@ -24,6 +24,17 @@ tests:
           - labels: 'ALERTS{alertname="HeadgateDrainForgotten",alertstate="firing",severity="ticket",job="headgate",site="west"}'
             value: 1
 
+  - name: rejecting requests for lack of memory rings, and closing idle connections does not
+    interval: 1m
+    input_series:
+      - { series: 'headgate_memory_shed_total{job="headgate",instance="a",action="rejected-request"}', values: 0+9x15 }
+      - { series: 'headgate_memory_shed_total{job="headgate",instance="b",action="closed-idle"}', values: 0+9x15 }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples:
+          - { labels: '{alertname="HeadgateShedsLoad",instance="a"}', value: 1 }
+
   - name: a lasting overload and a stale map ring, and an overload that the map ends does not
     interval: 1m
     input_series:

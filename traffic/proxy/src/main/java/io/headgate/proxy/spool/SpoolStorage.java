@@ -50,10 +50,13 @@ public record SpoolStorage(
 
     private static final long MAX_SPARED_BYTES = 1L << 30;
 
+    /** Optional files in a tmpfs may take this fraction of the node's memory. */
+    private static final int TMPFS_DIVISOR = 8;
+
     private static final int THREADS = 4;
 
     public SpoolStorage(Path directory, long maxFileBytes, long maxDiskBytes, NodeMemory memory, Executor threads) {
-        this(directory, maxFileBytes, maxDiskBytes, memory, spaceIn(directory, memory), /* sparedBytes= */ 0, threads);
+        this(directory, maxFileBytes, maxDiskBytes, memory, new NodeBudget(), /* sparedBytes= */ 0, threads);
     }
 
     /** Throws if a write would take the last of a disk that logs and the store may need. Blocks. */
@@ -63,26 +66,26 @@ public record SpoolStorage(
         }
     }
 
-    /** Files in a tmpfs are memory, so they stop growing when transfers have to slow down. */
-    private static NodeBudget spaceIn(Path directory, NodeMemory memory) {
+    private static boolean isTmpfs(Path directory) {
         try {
-            if (Files.getFileStore(directory).type().equals("tmpfs")) {
-                return new NodeBudget(memory, MemoryUse.SPOOLS, MemoryPressure.SLOW);
-            }
+            return Files.getFileStore(directory).type().equals("tmpfs");
         } catch (IOException _) {
-            // The first write reports it.
+            return false; // The first write reports it.
         }
-        return new NodeBudget();
     }
 
     private static WorkerLocal<SpoolStorage> key(String name) {
         return new WorkerLocal<>(
                 SpoolStorage.class,
-                (_, shared) -> shared.get(SpoolStorage.class, name, () -> of(name, shared)),
+                (_, shared) -> shared.get(
+                        SpoolStorage.class,
+                        name,
+                        () -> of(name, Path.of(System.getProperty("java.io.tmpdir")), shared.memory())),
                 _ -> {});
     }
 
-    private static SpoolStorage of(String name, SharedResources shared) {
+    /** Files in a tmpfs are memory. Optional ones there stop growing early, so that they cause no shedding. */
+    static SpoolStorage of(String name, Path directory, NodeMemory memory) {
         // The queue needs no limit: a spool has at most one read and one write in it.
         var threads = new ThreadPoolExecutor(
                 THREADS,
@@ -92,16 +95,16 @@ public record SpoolStorage(
                 new LinkedBlockingQueue<>(),
                 Thread.ofPlatform().name("headgate-spool-", 1).daemon().factory());
         threads.allowCoreThreadTimeOut(true);
-        Path directory = Path.of(System.getProperty("java.io.tmpdir"));
+        boolean isOptional = name.equals(OF_OPTIONAL);
+        boolean isMemory = isTmpfs(directory);
+        MemoryPressure refusedFrom = isOptional ? MemoryPressure.SHRINK : MemoryPressure.SLOW;
         return new SpoolStorage(
                 directory,
                 MAX_FILE_BYTES,
-                MAX_DISK_BYTES,
-                shared.memory(),
-                spaceIn(directory, shared.memory()),
-                name.equals(OF_OPTIONAL)
-                        ? Math.min(MAX_SPARED_BYTES, directory.toFile().getTotalSpace() / SPARED_DIVISOR)
-                        : 0,
+                isOptional && isMemory ? Math.min(MAX_DISK_BYTES, memory.sizeBytes() / TMPFS_DIVISOR) : MAX_DISK_BYTES,
+                memory,
+                isMemory ? new NodeBudget(memory, MemoryUse.SPOOLS, refusedFrom) : new NodeBudget(),
+                isOptional ? Math.min(MAX_SPARED_BYTES, directory.toFile().getTotalSpace() / SPARED_DIVISOR) : 0,
                 threads);
     }
 }

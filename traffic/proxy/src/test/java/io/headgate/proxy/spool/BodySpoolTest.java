@@ -163,14 +163,20 @@ final class BodySpoolTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void filesInATmpfsAreReservedAsMemoryAndStopGrowingUnderPressure() {
-        NodeBudget space = new SpoolStorage(Path.of("/dev/shm"), 1 << 30, 1 << 30, memory, tasks::add).disk();
-        assertThat(space.tryAcquire(EXTENT_BYTES, Long.MAX_VALUE)).isTrue();
+    void filesInATmpfsAreMemoryAndOptionalOnesLeaveRoomForTheOthers() {
+        SpoolStorage optional = SpoolStorage.of(SpoolStorage.OF_OPTIONAL, Path.of("/dev/shm"), memory);
+        NodeBudget required = SpoolStorage.of(SpoolStorage.OF_REQUESTS, Path.of("/dev/shm"), memory)
+                .disk();
+        assertThat(optional.maxDiskBytes()).isEqualTo(memory.sizeBytes() / 8);
+
+        TestPressure.set(memory, MemoryPressure.SHRINK);
+        assertThat(optional.disk().tryAcquire(EXTENT_BYTES, Long.MAX_VALUE)).isFalse();
+        assertThat(required.tryAcquire(EXTENT_BYTES, Long.MAX_VALUE)).isTrue();
         assertThat(memory.reservedBytes(MemoryUse.SPOOLS)).isEqualTo(EXTENT_BYTES);
 
         TestPressure.set(memory, MemoryPressure.SLOW);
-        assertThat(space.tryAcquire(EXTENT_BYTES, Long.MAX_VALUE)).isFalse();
-        space.release(EXTENT_BYTES);
+        assertThat(required.tryAcquire(EXTENT_BYTES, Long.MAX_VALUE)).isFalse();
+        required.release(EXTENT_BYTES);
     }
 
     @Test
