@@ -31,6 +31,7 @@ final class ResponseMemoryBudget {
     private static final long NANOS_PER_BYTE = 1_000_000_000L >> 20;
 
     private final long mostBytes;
+    private final long graceNanos;
 
     /** Guarded by this, as all below. */
     private long bytes;
@@ -64,6 +65,11 @@ final class ResponseMemoryBudget {
 
     /** @param mostBytes that answers may take; a larger one comes in when it is the only one */
     ResponseMemoryBudget(long mostBytes) {
+        this(mostBytes, GRACE_NANOS);
+    }
+
+    ResponseMemoryBudget(long mostBytes, long graceNanos) {
+        this.graceNanos = graceNanos;
         this.mostBytes = mostBytes;
     }
 
@@ -96,13 +102,13 @@ final class ResponseMemoryBudget {
     private void comeIn(Place place, long nowNanos) {
         places.add(place);
         bytes += place.bytes;
-        place.deadlineNanos = nowNanos + GRACE_NANOS + place.bytes * NANOS_PER_BYTE;
+        place.deadlineNanos = nowNanos + graceNanos + place.bytes * NANOS_PER_BYTE;
         place.isPaused = false;
     }
 
     /** Stops the clock of a streamed response while the server prepares its next piece. */
     synchronized void pause(Place place, long nowNanos) {
-        place.deadlineNanos = Math.min(GRACE_NANOS, place.deadlineNanos - nowNanos);
+        place.deadlineNanos = Math.min(graceNanos, place.deadlineNanos - nowNanos);
         place.isPaused = true;
     }
 

@@ -80,7 +80,7 @@ final class LargeReadTest {
                 member,
                 EtcdServerSettings.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
                 new ResponseMemoryBudget(64 << 20),
-                /* largeReads= */ new ResponseMemoryBudget(1));
+                /* largeReads= */ new ResponseMemoryBudget(1, /* graceNanos= */ TimeUnit.HOURS.toNanos(1)));
         client = EtcdClient.to(server.address());
     }
 
