@@ -343,7 +343,7 @@ public final class StoreClientOptions {
     /** Returns the clock for what a command dates: this machine's, unless the store's members have another time. */
     public InstantSource clock() {
         if (clock == null) {
-            Duration correction = MemberClocks.correction(access().memberClocks());
+            Duration correction = MemberClocks.correction(access().memberClocks(timeout()));
             if (!correction.isZero()) {
                 warn("this machine's clock is " + ClockReading.describe(-correction.toSeconds())
                         + " the store's. Using the store's time; check NTP here.");

@@ -43,6 +43,8 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigFollower implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
+    private static final Duration MEMBER_CLOCK_TIMEOUT = Duration.ofSeconds(4);
+
     /** The polls after which a name conflict is logged. They outlast the lease of a node that was moved here. */
     private static final int NAME_CONFLICT_POLLS = 8;
 
@@ -402,7 +404,7 @@ public final class ConfigFollower implements AutoCloseable {
             owner.onNodes(all);
             traffic.updateNodes(sync, all, newest);
             FleetClock clock = traffic.clock();
-            if (clock.poll(NodeReport.clocks(all), node.store()::memberClocks)) {
+            if (clock.poll(NodeReport.clocks(all), () -> node.store().memberClocks(MEMBER_CLOCK_TIMEOUT))) {
                 follower.wake();
             }
             sync.updateRegistry(all, clock.instant());

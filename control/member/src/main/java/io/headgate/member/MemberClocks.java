@@ -14,41 +14,40 @@ import java.util.stream.Stream;
 
 /** Compares this machine's clock with those of a store's members. Stateless. */
 public final class MemberClocks {
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
-
     /** The fewest clocks that can outvote a wrong one. */
     private static final int MIN_VOTES = 3;
 
     private MemberClocks() {}
 
     /**
-     * Returns the times by which the members' clocks are ahead of this machine's. Blocks until most of them agree with
-     * it, or for two seconds if a member is silent and the others do not.
+     * Returns the times by which the members' clocks are ahead of this machine's. Blocks until most of them agree, and
+     * for about {@code timeout} if they are silent.
      */
-    static List<Duration> read(StoreConnectionSettings store) {
+    static List<Duration> read(StoreConnectionSettings store, Duration timeout) {
+        Duration step = timeout.dividedBy(2);
         if (store.endpoints().size() < MIN_VOTES) {
             // The given endpoint may be the member with the wrong clock, or even this machine.
-            List<StoreEndpoint> all = MemberDiscovery.oneEach(store, MemberDiscovery.list(store, TIMEOUT));
-            List<Duration> offsets = all.size() > store.endpoints().size() ? read(store, all) : List.of();
+            List<StoreEndpoint> all = MemberDiscovery.oneEach(store, MemberDiscovery.list(store, step));
+            List<Duration> offsets = all.size() > store.endpoints().size() ? read(store, all, step) : List.of();
             if (!offsets.isEmpty()) {
                 return offsets;
             }
         }
-        return read(store, store.endpoints());
+        return read(store, store.endpoints(), step);
     }
 
-    private static List<Duration> read(StoreConnectionSettings store, List<StoreEndpoint> endpoints) {
+    private static List<Duration> read(StoreConnectionSettings store, List<StoreEndpoint> endpoints, Duration timeout) {
         BlockingQueue<Optional<Duration>> responses = new LinkedBlockingQueue<>();
         for (StoreEndpoint member : endpoints) {
             var port = new MemberClientPort(
-                    store, new StoreEndpoint(member.host(), member.port(), store.isTls()), TIMEOUT);
+                    store, new StoreEndpoint(member.host(), member.port(), store.isTls()), timeout);
             Thread _ = Thread.ofVirtual().name("member-clock").start(() -> responses.add(offset(port)));
         }
         int members = endpoints.size();
-        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
         List<Duration> offsets = new ArrayList<>();
         try {
-            for (int i = 0; i < members && support(Duration.ZERO, offsets) <= members / 2; i++) {
+            for (int i = 0; i < members && support(correction(offsets), offsets) <= members / 2; i++) {
                 Optional<Duration> response = responses.poll(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
                 if (response != null) {
                     response.ifPresent(offsets::add);

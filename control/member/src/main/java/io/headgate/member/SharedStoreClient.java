@@ -46,8 +46,8 @@ public final class SharedStoreClient implements StoreAddress, AutoCloseable {
     }
 
     @Override
-    public List<Duration> memberClocks() {
-        return settings.memberClocks();
+    public List<Duration> memberClocks(Duration timeout) {
+        return settings.memberClocks(timeout);
     }
 
     @Override

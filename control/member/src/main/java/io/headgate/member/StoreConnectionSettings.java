@@ -111,8 +111,8 @@ public record StoreConnectionSettings(
     }
 
     @Override
-    public List<Duration> memberClocks() {
-        return MemberClocks.read(current());
+    public List<Duration> memberClocks(Duration timeout) {
+        return MemberClocks.read(current(), timeout);
     }
 
     @Override

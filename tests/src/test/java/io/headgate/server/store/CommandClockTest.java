@@ -52,8 +52,8 @@ final class CommandClockTest {
                             .exitCode())
                     .isZero();
 
-            try (var drain =
-                    new NodeProcess(directory, ahead, List.of("drain", "site", "east", "--for=1h", endpoints))) {
+            try (var drain = new NodeProcess(
+                    directory, ahead, List.of("drain", "site", "east", "--for=1h", "--timeout=1m", endpoints))) {
                 assertThat(drain.awaitExit()).as(drain.said()).isZero();
                 assertThat(drain.said()).contains("this machine's clock is 10 days ahead of the store's");
             }
@@ -87,11 +87,13 @@ final class CommandClockTest {
                             .allMatch(RunningStore.headgate("store", "member", "list", own)
                                     .out()::contains));
 
-            try (var apply = new NodeProcess(directory, ahead, List.of("apply", file.toString(), own))) {
+            try (var apply =
+                    new NodeProcess(directory, ahead, List.of("apply", file.toString(), own, "--timeout=1m"))) {
                 assertThat(apply.awaitExit()).as(apply.said()).isZero();
                 assertThat(apply.said()).contains("this machine's clock is 10 days ahead of the store's");
             }
-            assertThat(RunningStore.headgate("apply", file.toString(), own).err())
+            assertThat(RunningStore.headgate("apply", file.toString(), own, "--timeout=1m")
+                            .err())
                     .doesNotContain("clock");
         }
     }

@@ -25,8 +25,8 @@ public interface StoreAddress {
         return null;
     }
 
-    /** Returns the times by which the members' clocks are ahead of this machine's. May omit some, and take seconds. */
-    default List<Duration> memberClocks() {
+    /** Returns the times by which the members' clocks are ahead of this machine's. Omits the silent ones. Blocks. */
+    default List<Duration> memberClocks(Duration timeout) {
         return List.of();
     }
 }
