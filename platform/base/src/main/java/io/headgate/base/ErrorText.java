@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ErrorText {
     /** Part of the description of every failure that a certificate's dates have caused. */
-    public static final String OR_WRONG_CLOCK = ", or a clock is wrong: ";
+    public static final String OR_WRONG_CLOCK = "or a clock is wrong";
 
     private static final String OWN_PACKAGE = "io.headgate.";
     private static final String UNTRUSTED = "the certificate is not signed by a trusted CA";
@@ -149,8 +149,9 @@ public final class ErrorText {
             case FileSystemException file
             when file.getReason() == null -> (message.isEmpty() ? "" : message + ": ") + implied(file);
             case FileSystemException _ -> message;
-            case CertificateExpiredException _ -> "a certificate has expired" + OR_WRONG_CLOCK + message;
-            case CertificateNotYetValidException _ -> "a certificate is not valid yet" + OR_WRONG_CLOCK + message;
+            case CertificateExpiredException _ -> "a certificate has expired, " + OR_WRONG_CLOCK + ": " + message;
+            case CertificateNotYetValidException _ ->
+                "a certificate is not valid yet, " + OR_WRONG_CLOCK + ": " + message;
             case CertPathBuilderException _ -> UNTRUSTED;
             case CertPathValidatorException invalid when isUntrusted(invalid) -> UNTRUSTED;
             case CharacterCodingException _ when !isOwn(reason) -> "the text is not valid UTF-8";
