@@ -335,7 +335,6 @@
                 <style>PALANTIR</style>
                 <formatJavadoc>false</formatJavadoc>
               </palantirJavaFormat>
-              <removeUnusedImports/>
               <trimTrailingWhitespace/>
               <endWithNewline/>
             </java>
@@ -349,9 +348,10 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.7.0</version>
         <configuration>
-          <!-- Netty and its natives ask for these; tests run as the product runs. -->
           <forkCount>${tests.at-a-time}</forkCount>
-          <argLine>@{argLine} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Djdk.httpclient.allowRestrictedHeaders=host -Xshare:auto -XX:TieredStopAtLevel=${tests.compiler}</argLine>
+          <!-- Netty and its natives need the first two options. Those after -Xshare only save CPU time. -->
+          <argLine>@{argLine} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Djdk.httpclient.allowRestrictedHeaders=host -Xshare:auto -XX:TieredStopAtLevel=${tests.compiler} -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dio.netty.jfr.enabled=false</argLine>
+          <systemPropertyVariables><headgate.test.build>${project.build.directory}</headgate.test.build></systemPropertyVariables>
           <environmentVariables><PATH>${tests.path}</PATH></environmentVariables>
           <trimStackTrace>false</trimStackTrace>
           <!-- A test that waits for ever fails, and shows where all threads are, instead of holding up the others. -->
@@ -493,8 +493,6 @@
               <showWarnings>true</showWarnings>
               <!-- javac honours -XDprocloader only when it is called through its command line interface. -->
               <forceLegacyJavacApi>true</forceLegacyJavacApi>
-              <!-- StringConcatToTextBlock is off: what is on a wire has its own line ends.
-                   FutureReturnValueIgnored is off: a failed write or close of a Netty channel shows as the channel's end, which is handled. -->
               <compilerArgs>
                 <arg>-Werror</arg>
                 <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-requires-transitive-automatic</arg>
@@ -502,7 +500,7 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:FutureReturnValueIgnored:OFF -Xep:StringConcatToTextBlock:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                <arg>-Xplugin:ErrorProne @.mvn/error-prone-options</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>

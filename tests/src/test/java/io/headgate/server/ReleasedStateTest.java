@@ -14,6 +14,7 @@ import io.headgate.server.torture.StoreMemberProcess;
 import io.headgate.testkit.Await;
 import io.headgate.testkit.Counterparts;
 import io.headgate.testkit.FreePorts;
+import io.headgate.testkit.PackedClassPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -239,7 +240,7 @@ final class ReleasedStateTest {
 
     private static String execute(List<String> command) throws Exception {
         var builder = new ProcessBuilder(command).redirectErrorStream(true);
-        builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+        builder.environment().put("CLASSPATH", PackedClassPath.get());
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
         assertThat(process.waitFor()).as(output).isZero();

@@ -13,6 +13,7 @@ import io.headgate.systables.tail.TailUpdate;
 import io.headgate.systables.tail.TailedRequest;
 import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
+import io.headgate.testkit.PackedClassPath;
 import io.headgate.testkit.StubBackend;
 import io.headgate.testkit.StubBackend.Reply;
 import java.io.IOException;
@@ -368,7 +369,7 @@ class RequestTailTest {
     @Test
     void theCommandEndsItsTailWhenItsReaderExitsAlthoughNoRequestArrives() throws Exception {
         Process tail = new ProcessBuilder(QuickJava.headgate(
-                        List.of("-cp", System.getProperty("java.class.path")),
+                        List.of("-cp", PackedClassPath.get()),
                         "tail",
                         "--host",
                         "unread.test",

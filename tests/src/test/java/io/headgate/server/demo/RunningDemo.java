@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.headgate.server.testing.QuickJava;
 import io.headgate.testkit.Await;
+import io.headgate.testkit.PackedClassPath;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Proxy;
@@ -57,7 +58,7 @@ record RunningDemo(Process process, Path log, Path temporary) implements AutoClo
         Path temporary = Files.createDirectory(directory.resolve("tmp"));
         Path log = directory.resolve("output");
         List<String> options = new ArrayList<>(javaOptions);
-        options.addAll(List.of("-Djava.io.tmpdir=" + temporary, "-cp", System.getProperty("java.class.path")));
+        options.addAll(List.of("-Djava.io.tmpdir=" + temporary, "-cp", PackedClassPath.get()));
         List<String> command = new ArrayList<>(starter);
         command.addAll(QuickJava.headgate(options, arguments.split(" ", -1)));
         Process process = new ProcessBuilder(command)

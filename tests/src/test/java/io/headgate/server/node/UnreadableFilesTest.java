@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.headgate.server.testing.QuickJava;
 import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
+import io.headgate.testkit.PackedClassPath;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -75,7 +76,7 @@ class UnreadableFilesTest {
                 "1");
         var builder =
                 new ProcessBuilder(command).redirectError(folder.resolve("log").toFile());
-        builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+        builder.environment().put("CLASSPATH", PackedClassPath.get());
         Process started = builder.start();
         node = started;
         await("ready:");

@@ -34,6 +34,7 @@ import io.headgate.server.Main;
 import io.headgate.server.testing.QuickJava;
 import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
+import io.headgate.testkit.PackedClassPath;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -274,7 +275,7 @@ class DnsMapTest {
                         "run", front.toString(), "--site", "west", "--round-trips", report.toString()))
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
-        command.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+        command.environment().put("CLASSPATH", PackedClassPath.get());
         Process node = command.start();
         try {
             Await.until(() -> "ready: in " + said(log), () -> said(log).contains("ready:"));
