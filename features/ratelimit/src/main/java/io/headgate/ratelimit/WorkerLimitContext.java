@@ -78,6 +78,9 @@ final class WorkerLimitContext {
     private Entry[] entries = {};
     private int count;
 
+    /** The time to which the waits of {@link #claims} refer. */
+    private long takenNanos;
+
     /** How long the client of the last rejected request should wait. */
     private long retryNanos;
 
@@ -146,6 +149,10 @@ final class WorkerLimitContext {
                     retryNanos,
                     isBanned ? rejected.plan().banDetail() : null);
         }
+        return admitTaken(limits, rank, isHeld, hasShadow, takenNanos);
+    }
+
+    private FilterResult admitTaken(Applied[] limits, int rank, boolean isHeld, boolean hasShadow, long nowNanos) {
         long waitNanos = claims.waitNanos();
         RequestQueue queue = waitNanos > 0 ? entries[claims.slowest()].plan().queue() : null;
         ExchangeListener listener = reportUsage(nowNanos);
@@ -203,19 +210,25 @@ final class WorkerLimitContext {
                 return reject(entry, entry.plan().bannedNanos(entry.key, banNanos, nowNanos));
             }
         }
-        int refused = claims.take(nowNanos);
+        takenNanos = nowNanos;
+        int refused = claims.take(takenNanos);
+        if (refused >= 0) {
+            // After a pause of this worker, what others have taken at later times makes even a full bucket look empty.
+            takenNanos = System.nanoTime();
+            refused = claims.take(takenNanos);
+        }
         if (refused >= 0 && claims.leaveNothing()) {
-            refused = takeLeastShares(rank, refused, nowNanos);
+            refused = takeLeastShares(rank, refused, takenNanos);
         }
         for (int i = 0; i < count; i++) {
             Entry entry = entries[i];
-            entry.plan().quotas().count(entry.key, entry.applied().cost(), i != refused, nowNanos);
+            entry.plan().quotas().count(entry.key, entry.applied().cost(), i != refused, takenNanos);
         }
         if (refused < 0) {
             return null;
         }
         Entry entry = entries[refused];
-        return reject(entry, entry.plan().rejected(entry.key, entry.applied().cost(), claims.waitNanos(), nowNanos));
+        return reject(entry, entry.plan().rejected(entry.key, entry.applied().cost(), claims.waitNanos(), takenNanos));
     }
 
     private Entry reject(Entry entry, long waitNanos) {

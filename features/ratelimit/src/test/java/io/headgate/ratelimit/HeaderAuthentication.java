@@ -11,8 +11,12 @@ import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.message.RequestHeaderLookup;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 
-/** Authenticates requests on routes with {@link #AUTH} as the user in {@code x-user}, with the claim {@code x-tier}. */
+/**
+ * Authenticates requests on routes with {@link #AUTH} as the user in {@code x-user}, with the claim {@code x-tier}.
+ * {@code x-pause} blocks the worker for that many milliseconds, as a garbage collection does.
+ */
 final class HeaderAuthentication implements FilterProvider {
     /** A rule that needs no authenticator in the configuration. This provider does not evaluate it. */
     static final String AUTH = "auth: { client: [127.0.0.0/8] }";
@@ -31,6 +35,11 @@ final class HeaderAuthentication implements FilterProvider {
         String user = RequestHeaderLookup.value(request.head(), "x-user");
         if (user == null) {
             return new FilterResult.Respond(LocalResponse.error(401, "auth-required"));
+        }
+        String pauseMillis = RequestHeaderLookup.value(request.head(), "x-pause");
+        while (pauseMillis != null
+                && System.nanoTime() - request.nowNanos() < Long.parseLong(pauseMillis) * 1_000_000) {
+            LockSupport.parkNanos(1_000_000);
         }
         String tiers = RequestHeaderLookup.value(request.head(), "x-tier");
         request.authenticate(new AuthenticatedUser(

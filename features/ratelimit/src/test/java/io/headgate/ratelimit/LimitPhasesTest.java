@@ -29,6 +29,18 @@ class LimitPhasesTest {
     }
 
     @Test
+    void aWorkerThatHasPausedSinceARequestArrivedSeesTheTokensOfThePresent() throws Exception {
+        try (var front = new RateLimitedProxy(HttpClient.Version.HTTP_1_1)) {
+            front.serve("a: { key: user, rate: 5/s, burst: 1 }", AUTH + ", limits: [a]", "");
+            for (int i = 0; i < 2; i++) {
+                front.get("/", "x-user", "ann");
+                assertThat(front.get("/", "x-user", "ann", "x-pause", "250").statusCode())
+                        .isEqualTo(200);
+            }
+        }
+    }
+
+    @Test
     void aLimitMovesToTheOtherPhaseWithItsKey() throws Exception {
         try (var front = new RateLimitedProxy(HttpClient.Version.HTTP_1_1)) {
             front.serve("a: { rate: 0 }", AUTH + ", limits: [a]", "");
