@@ -46,6 +46,9 @@ import java.util.function.LongConsumer;
  * <p>Draining follows RFC 9114, section 5.2. The first GOAWAY has the maximum stream ID. Five seconds later, when the
  * requests that were in flight have arrived, another has the actual one. The connection closes when the client has
  * acknowledged every response, because closing discards what is unacknowledged.
+ *
+ * <p>Unlike TCP, closing also discards what the client has acknowledged but not read, and QUIC does not report when it
+ * has. So a response that has had to wait for its client keeps the connection busy for that long again after its end.
  */
 public final class Http3Connection implements QuicApplication, ProxyWorker.Drainable {
     /**
@@ -59,6 +62,9 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
 
     /** A client that has unacknowledged responses and is silent for this long does not delay a drain any further. */
     private static final long SILENCE_NANOS = 5_000_000_000L;
+
+    /** The most time that a slow client gets to read the acknowledged end of a response. */
+    private static final long MAX_READING_NANOS = 30_000_000_000L;
 
     private static final long MAX_STREAM_ID = (1L << 62) - 4;
 
@@ -120,6 +126,7 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
 
     private final Task idleTimer = new Task(this::timedOut);
     private final Task pollTimer = new Task(_ -> poll());
+    private final Task readingTimer = new Task(_ -> poll());
     private final Task keepaliveTimer = new Task(this::keepAlive);
     private final long keepaliveNanos;
     private final long maxUndecodedBytes;
@@ -130,6 +137,9 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
     private long[] undelivered = new long[4];
 
     private int undeliveredCount;
+    /** When {@link #readingTimer} expires, if it is armed. */
+    private long readNanos;
+
     private long undecodedBytes;
 
     /** Above the ID of every stream that has been accepted. */
@@ -173,6 +183,7 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
                                 /* disableQpackDynamicTable= */ true),
                         new IncomingStreams());
         worker.opened(this);
+        transport.memory().drainBy(() -> timedOut(System.nanoTime()));
         // The head timeout covers the wait for the first request.
         worker.wheel().arm(idleTimer, System.nanoTime() + listener.headTimeoutNanos());
     }
@@ -237,11 +248,26 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
                 undelivered = Arrays.copyOf(undelivered, 2 * undeliveredCount);
             }
             undelivered[undeliveredCount++] = stream.id();
+            transport.memory().setDelivering(true);
+            allowReading(stream.waitedNanos());
         }
         if (streams.isEmpty() && ending == Ending.NO) {
             worker.wheel().arm(idleTimer, worker.recentNanos() + listener.idleTimeoutNanos());
         }
         pollSoon();
+    }
+
+    private void allowReading(long nanos) {
+        long untilNanos = worker.recentNanos() + Math.min(nanos, MAX_READING_NANOS);
+        if (nanos > POLL_DELAY_NANOS && (!readingTimer.armed() || untilNanos - readNanos > 0)) {
+            readNanos = untilNanos;
+            worker.wheel().arm(readingTimer, untilNanos);
+        }
+    }
+
+    /** Returns whether the client may still be receiving or reading a response that has ended. */
+    private boolean isDelivering() {
+        return undeliveredCount > 0 || readingTimer.armed();
     }
 
     void unblocked(Http3Stream stream) {
@@ -275,8 +301,9 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
             }
         }
         undeliveredCount = left;
+        transport.memory().setDelivering(isDelivering());
         closeFormerClients();
-        if (ending == Ending.LAST_NAMED && streams.isEmpty() && undeliveredCount == 0) {
+        if (ending == Ending.LAST_NAMED && !isBusy()) {
             close(Http3ErrorCode.H3_NO_ERROR);
         }
     }
@@ -424,9 +451,12 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
     /** Returns whether the client of a drain acknowledges neither its last responses nor a keepalive. */
     private boolean hasLeft(long nowNanos) {
         long silentNanos = nowNanos - transport.receivedNanos();
-        return streams.isEmpty()
-                ? silentNanos > SILENCE_NANOS || nowNanos - lastOpenNanos > listener.idleTimeoutNanos()
-                : silentNanos > keepaliveNanos + SILENCE_NANOS;
+        if (!streams.isEmpty()) {
+            return silentNanos > keepaliveNanos + SILENCE_NANOS;
+        }
+        // A client that has everything, and only reads it, has no reason to send.
+        boolean isSilent = undeliveredCount > 0 && silentNanos > SILENCE_NANOS;
+        return isSilent || nowNanos - lastOpenNanos > listener.idleTimeoutNanos();
     }
 
     @Override
@@ -440,7 +470,7 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
 
     @Override
     public boolean isBusy() {
-        return !streams.isEmpty() || undeliveredCount > 0;
+        return !streams.isEmpty() || isDelivering();
     }
 
     @Override
@@ -456,7 +486,7 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
 
     @Override
     public void shed() {
-        close(streams.isEmpty() ? Http3ErrorCode.H3_NO_ERROR : Http3ErrorCode.H3_EXCESSIVE_LOAD);
+        close(isBusy() ? Http3ErrorCode.H3_EXCESSIVE_LOAD : Http3ErrorCode.H3_NO_ERROR);
     }
 
     private void close(Http3ErrorCode code) {
@@ -469,7 +499,7 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
     public void closed() {
         List.copyOf(streams).forEach(Http3Stream::connectionClosed);
         unblocked.clear();
-        List.of(idleTimer, pollTimer, keepaliveTimer).forEach(worker.wheel()::remove);
+        List.of(idleTimer, pollTimer, readingTimer, keepaliveTimer).forEach(worker.wheel()::remove);
         formerClients.forEach(DownstreamConnection::closed);
         client.closed();
         worker.closed(this);

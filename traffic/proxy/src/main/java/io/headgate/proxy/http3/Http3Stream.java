@@ -108,6 +108,9 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Downstre
     private boolean hasRequestEnded;
     private boolean hasUnflushedRequest;
     private boolean isBlocked;
+    private boolean isWaiting;
+    private long waitingSinceNanos;
+    private long waitedNanos;
     private boolean isPaused;
     private boolean isTimingWrites;
     private boolean isClosed;
@@ -464,7 +467,16 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Downstre
 
     @Override
     public void queued() {
+        if (!isWaiting) {
+            isWaiting = true;
+            waitingSinceNanos = worker.recentNanos();
+        }
         armTimer();
+    }
+
+    /** Returns how long parts of the response have waited for the client. */
+    long waitedNanos() {
+        return waitedNanos + (isWaiting ? worker.recentNanos() - waitingSinceNanos : 0);
     }
 
     @Override
@@ -474,6 +486,8 @@ final class Http3Stream extends ChannelInboundHandlerAdapter implements Downstre
             parent.unblocked(this);
         }
         if (output.isEmpty()) {
+            waitedNanos = waitedNanos();
+            isWaiting = false;
             armTimer();
         }
     }

@@ -61,6 +61,7 @@ public final class ConnectionMemory {
     /** When the connection opened, last completed a request, or last left the idle state. */
     private long progressNanos;
 
+    private boolean isDelivering;
     private boolean isShed;
     private boolean isReleased;
 
@@ -121,9 +122,14 @@ public final class ConnectionMemory {
         }
     }
 
-    /** Returns whether the connection has neither a request nor queued data. */
+    /** Sets whether closing the connection could still cut off a response that has ended, as it can in QUIC. */
+    public void setDelivering(boolean isDelivering) {
+        this.isDelivering = isDelivering;
+    }
+
+    /** Returns whether the connection has no request, and no data on its way. */
     public boolean isIdle() {
-        return requests == 0 && queuedBytes == 0;
+        return requests == 0 && queuedBytes == 0 && !isDelivering;
     }
 
     boolean isTransferring() {

@@ -63,6 +63,47 @@ final class Http3SheddingTest extends Http3TestBase {
 
     @Test
     @Tag("slow")
+    void anIdleConnectionGetsGoAwayBeforeItIsClosed() throws IOException {
+        RawHttp3Connection client = connect();
+        assertServes(client);
+
+        TestPressure.set(memory, MemoryPressure.SLOW);
+
+        assertThat(client.awaitClose()).isEqualTo(Http3ErrorCode.H3_NO_ERROR.code());
+        assertThat(client.goAways()).containsExactly(4L);
+    }
+
+    /** Each idle connection that is closed marks three seconds, after which the reader's would be closed too. */
+    @Test
+    @Tag("slow")
+    void aSlowReaderIsNotIdleWhileItReadsTheAcknowledgedEndOfItsResponse() throws Exception {
+        int windowBytes = 64 << 10;
+        int bodyBytes = windowBytes + windowBytes / 8;
+        TestPressure.set(memory, MemoryPressure.SLOW);
+        RawHttp3Connection reader = connect(new RawHttp3Connection.Options().streamWindow(windowBytes));
+        RawHttp3Connection.Stream download = reader.open();
+        download.reading(false);
+        download.headers(/* end= */ true, RawHttp2Connection.request("GET", "/bytes/" + bodyBytes));
+        awaitClosingOfAnIdleConnection();
+        awaitClosingOfAnIdleConnection();
+        download.readUntil(windowBytes / 2);
+        await("the end of the request", () -> memory.reservedBytes(MemoryUse.REQUESTS) == 0);
+
+        awaitClosingOfAnIdleConnection();
+
+        assertThat(download.isOver()).isFalse();
+        assertThat(download.reading(true).awaitComplete().body()).hasSize(bodyBytes);
+    }
+
+    private void awaitClosingOfAnIdleConnection() throws IOException {
+        try (var idle = RawHttp3Connection.to(quicAddress(proxy))) {
+            assertServes(idle);
+            idle.awaitClose();
+        }
+    }
+
+    @Test
+    @Tag("slow")
     void aWindowThatHasGrownOnAFastEndpointStaysWithinItsReservation() throws Exception {
         int fastBytes = 12 << 20;
         TestPressure.set(memory, MemoryPressure.SHRINK);

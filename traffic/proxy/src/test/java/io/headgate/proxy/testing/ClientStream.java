@@ -2,10 +2,12 @@ package io.headgate.proxy.testing;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.headgate.testkit.Await;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.FixedRecvByteBufAllocator;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,6 +66,17 @@ public abstract class ClientStream {
                 .submit(() -> channel().config().setAutoRead(isReading))
                 .syncUninterruptibly();
         return this;
+    }
+
+    /** While {@link #reading} is off, reads small parts until the body has at least {@code count} bytes. */
+    public final void readUntil(int count) throws Exception {
+        channel().config().setRecvByteBufAllocator(new FixedRecvByteBufAllocator(2048).maxMessagesPerRead(1));
+        Await.until(count + " bytes", () -> {
+            channel().eventLoop().submit(() -> channel().read()).syncUninterruptibly();
+            synchronized (this) {
+                return body.size() >= count;
+            }
+        });
     }
 
     final synchronized void received(Iterable<? extends Map.Entry<? extends CharSequence, ?>> section) {
