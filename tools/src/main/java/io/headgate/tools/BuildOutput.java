@@ -54,7 +54,9 @@ record BuildOutput(MavenReactor reactor, BuildProfile profile) {
      * recompile when the compiler's options change, so classes would escape a check that was added or switched back on.
      */
     void deleteIfPomChanged() throws IOException {
-        String parent = Files.readString(reactor.root().resolve("pom.xml"));
+        Path lintOptions = reactor.root().resolve(".mvn/error-prone-options");
+        String parent = Files.readString(reactor.root().resolve("pom.xml"))
+                + (Files.exists(lintOptions) ? Files.readString(lintOptions) : "");
         for (Project project : reactor.projects()) {
             String poms = parent + Files.readString(reactor.root().resolve(project.directory() + "/pom.xml"));
             Path directory = directory(project);
