@@ -28,6 +28,11 @@ public record CertificateValidity(Instant from, Instant until) {
                 certificate.getNotAfter().toInstant());
     }
 
+    /** Returns whether the period has begun and not yet ended. */
+    public boolean contains(Instant now) {
+        return !now.isBefore(from) && now.isBefore(until);
+    }
+
     /** From when on it should have been renewed: 30 days before its end, later if it lives for less than 90. */
     public Instant due() {
         // Not by dividedBy, which makes a BigDecimal: the first one costs a start 50 ms.

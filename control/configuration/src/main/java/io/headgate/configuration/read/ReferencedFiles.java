@@ -297,7 +297,7 @@ public record ReferencedFiles(
         CertificateValidity validity = CertificateValidity.of(leaf);
         String concern = validity.concern(now);
         if (concern != null) {
-            boolean isValid = !now.isBefore(validity.from()) && !now.isAfter(validity.until());
+            boolean isValid = validity.contains(now);
             cert.warning(
                     Kind.FILE,
                     "the certificate " + concern

@@ -208,7 +208,9 @@ public final class ClusterAuthority {
         Instant now = agreed.orElseGet(Instant::now);
         if (mayRenew && state.needsRenewal(current, now)) {
             // Only a member that cannot connect with its certificate trusts its own clock.
-            if (agreed.isEmpty() && (!entry.machine().name().equals(self) || isValid(current, now))) {
+            if (agreed.isEmpty()
+                    && (!entry.machine().name().equals(self)
+                            || CertificateValidity.of(current).contains(now))) {
                 throw EnrolmentRejected.here(self + " has not compared its clock with another member's yet");
             }
             return grant(state, issue(state, entry.machine()), /* sealingKeys= */ null);
@@ -221,11 +223,6 @@ public final class ClusterAuthority {
             state = repository.update(before -> before.confirm(entry.machine().name(), ca.id(), expiry));
         }
         return grant(state, /* chain= */ null, /* sealingKeys= */ null);
-    }
-
-    private static boolean isValid(X509Certificate certificate, Instant now) {
-        CertificateValidity validity = CertificateValidity.of(certificate);
-        return !now.isBefore(validity.from()) && now.isBefore(validity.until());
     }
 
     /** Returns the time of most members, so that one wrong clock dates nothing that other machines use. */

@@ -39,10 +39,12 @@ record RenewalInstaller(MachineCredentials credentials) {
     /** Installs the grant's CAs and members, and returns whether the certificate was replaced too. */
     boolean install(Grant grant, Instant now) throws IOException {
         String chain = grant.chain();
-        boolean isDeferred = chain != null && !isValid(chain, now) && isValid(current(), now);
+        boolean isDeferred = chain != null
+                && !validity(chain).contains(now)
+                && validity(current()).contains(now);
         if (chain != null && isDeferred) {
             String waiting = earliest(chain, grant.authorities(), now);
-            chain = isValid(waiting, now) ? waiting : null;
+            chain = validity(waiting).contains(now) ? waiting : null;
         }
         credentials.install(new Grant(grant.authorities(), chain, grant.members(), grant.sealingKeys()));
         if (!isDeferred || chain != null) {
@@ -68,11 +70,6 @@ record RenewalInstaller(MachineCredentials credentials) {
         }
         PrivateFiles.replaceFor(credentials.directory(), waitingFile(), chain.getBytes(UTF_8));
         return chain;
-    }
-
-    private boolean isValid(String chain, Instant now) throws IOException {
-        CertificateValidity validity = validity(chain);
-        return !now.isBefore(validity.from()) && now.isBefore(validity.until());
     }
 
     /** Returns the period in which all certificates of a chain are valid. */

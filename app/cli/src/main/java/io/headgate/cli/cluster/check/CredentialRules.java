@@ -122,7 +122,7 @@ final class CredentialRules {
         if (concern == null) {
             return List.of(passed(MACHINES, subject, "its certificate is valid until " + validity.until()));
         }
-        boolean isValid = !now.isBefore(validity.from()) && !now.isAfter(validity.until());
+        boolean isValid = validity.contains(now);
         return List.of(new ClusterFinding(
                 MACHINES,
                 isValid ? Level.WARNING : Level.CRITICAL,
