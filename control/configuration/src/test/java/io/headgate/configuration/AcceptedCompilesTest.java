@@ -12,6 +12,7 @@ import io.headgate.configuration.read.KeyPositions;
 import io.headgate.property.Generator;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
+import io.headgate.testkit.TestLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -28,6 +29,10 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
 @Tag("slow")
 class AcceptedCompilesTest {
     private static final JsonMapper JSON = new JsonMapper();
+
+    /** The full example without names to resolve. */
+    private static final JsonNode DOCUMENT =
+            new YAMLMapper().readTree(TestConfigurations.full().replace("api.internal:9443", "10.0.3.1:9443"));
 
     /** Values that some rule for text may have forgotten. */
     private static final List<String> ODD = List.of(
@@ -63,12 +68,14 @@ class AcceptedCompilesTest {
         int accepted = 0;
         List<End> ends = ends();
         assertThat(ends).hasSizeGreaterThan(60);
+        List<KeyPositions.Place> places = KeyPositions.of(DOCUMENT);
         for (End end : ends) {
-            for (KeyPositions.Place place : KeyPositions.of(document())) {
-                if (place.key().equals(end.key()) && KeyPositions.matches(place, end.section())) {
-                    accepted += compilesIfAccepted(with(place, end.json())) ? 1 : 0;
-                }
-            }
+            accepted += places.stream()
+                    .filter(place -> place.key().equals(end.key()) && KeyPositions.matches(place, end.section()))
+                    .filter(place -> compilesIfAccepted(with(place, end.json())))
+                    .limit(TestLevel.isFull() ? places.size() : 1)
+                    .toList()
+                    .size();
         }
         assertThat(accepted).isGreaterThan(60);
     }
@@ -82,7 +89,7 @@ class AcceptedCompilesTest {
      */
     @HegelTest(testCases = 50)
     void whateverIsAcceptedCompiles(TestCase tc) {
-        JsonNode document = document();
+        JsonNode document = DOCUMENT.deepCopy();
         boolean accepted = false;
         for (var change : tc.draw(lists(changes).minSize(1).maxSize(10), "changes")) {
             JsonNode changed = document.deepCopy();
@@ -97,7 +104,7 @@ class AcceptedCompilesTest {
 
     /** Every end of a range in its places, half of the time, or any odd value in the place of any single one. */
     private static Generator<Change> changes() {
-        JsonNode document = document();
+        JsonNode document = DOCUMENT.deepCopy();
         List<End> ends = ends();
         List<Change> toEnds = new ArrayList<>();
         List<Change> toOdd = new ArrayList<>();
@@ -126,14 +133,9 @@ class AcceptedCompilesTest {
     }
 
     private static JsonNode with(KeyPositions.Place place, String json) {
-        JsonNode document = document();
+        JsonNode document = DOCUMENT.deepCopy();
         KeyPositions.find(document, place).set(place.key(), JSON.readTree(json));
         return document;
-    }
-
-    /** The full example without names to resolve. */
-    private static JsonNode document() {
-        return new YAMLMapper().readTree(TestConfigurations.full().replace("api.internal:9443", "10.0.3.1:9443"));
     }
 
     private static List<End> ends() {

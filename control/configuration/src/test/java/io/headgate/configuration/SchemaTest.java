@@ -26,8 +26,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +60,8 @@ final class SchemaTest {
     private static final JsonNode SOURCE = source();
     private static final Schema SCHEMA = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
             .getSchema(SOURCE);
+
+    private static final Map<String, JsonNode> OBJECTS = objects();
 
     /** Problems of form: the schema has to see every one of them. The others need more than a schema knows. */
     private static final Set<Kind> FORM = EnumSet.of(Kind.UNKNOWN_KEY, Kind.NOT_SUPPORTED, Kind.MISSING_KEY, Kind.TYPE);
@@ -134,19 +136,18 @@ final class SchemaTest {
 
     @Test
     void everyPropertyIsDescribed() {
-        objects()
-                .forEach((title, object) -> object.path("properties")
-                        .properties()
-                        .forEach(property -> assertThat(
-                                        property.getValue().path("description").asString())
-                                .as("%s: %s", title, property.getKey())
-                                .isNotBlank()));
+        OBJECTS.forEach((title, object) -> object.path("properties")
+                .properties()
+                .forEach(property -> assertThat(
+                                property.getValue().path("description").asString())
+                        .as("%s: %s", title, property.getKey())
+                        .isNotBlank()));
     }
 
     @Test
     void theDocumentationHasTheKeysAndDefaultsOfTheSchemaAndNoOthers() {
         Map<String, Map<String, String>> inSchema = new TreeMap<>();
-        objects().forEach((title, object) -> {
+        OBJECTS.forEach((title, object) -> {
             Map<String, String> keys = new TreeMap<>();
             object.path("properties")
                     .properties()
@@ -170,8 +171,7 @@ final class SchemaTest {
                 .map(KeyPositions.Place::key)
                 .collect(Collectors.toSet());
 
-        objects()
-                .values()
+        OBJECTS.values()
                 .forEach(object -> object.path("properties")
                         .propertyNames()
                         .forEach(key -> assertThat(used).contains(key)));
@@ -196,9 +196,10 @@ final class SchemaTest {
     void readerAndSchemaAgreeOnTheFormOfChangedFiles() {
         int cases = TestLevel.cases(1_500);
         int[] refused = new int[1];
+        JsonNode full = YAML.readTree(TestConfigurations.full());
         Hegel.test(
                 tc -> {
-                    JsonNode changed = YAML.readTree(TestConfigurations.full());
+                    JsonNode changed = full.deepCopy();
                     String change = change(changed, tc);
                     tc.note(change);
                     refused[0] += assertSameVerdictOnForm(changed, change) ? 1 : 0;
@@ -207,24 +208,29 @@ final class SchemaTest {
         assertThat(refused[0]).as("rejected by the schema, of %d", cases).isBetween(cases / 5, cases * 29 / 30);
     }
 
-    /** Writing a default out changes nothing. */
+    /** Writing a default out changes nothing. Below the exhaustive level, one place stands for each key. */
     @Test
     void everyDefaultInTheSchemaIsTheDefaultOfTheReader() {
-        List<String> checked = new ArrayList<>();
-        for (KeyPositions.Place place : KeyPositions.of(YAML.readTree(TestConfigurations.full()))) {
-            JsonNode otherwise = defaultOf(place);
-            if (otherwise == null || isBoundedByANeighbour(place)) {
+        JsonNode full = YAML.readTree(TestConfigurations.full());
+        Set<String> checked = new HashSet<>();
+        for (KeyPositions.Place place : KeyPositions.of(full)) {
+            String title = titleOf(place);
+            JsonNode otherwise = title == null
+                    ? null
+                    : OBJECTS.get(title).at("/properties").path(place.key()).get("default");
+            String key = title + ": " + place.key();
+            if (otherwise == null || isBoundedByANeighbour(place) || (checked.contains(key) && !TestLevel.isFull())) {
                 continue;
             }
-            JsonNode without = YAML.readTree(TestConfigurations.full());
+            JsonNode without = full.deepCopy();
             KeyPositions.find(without, place).remove(place.key());
-            JsonNode with = YAML.readTree(TestConfigurations.full());
+            JsonNode with = full.deepCopy();
             KeyPositions.find(with, place).set(place.key(), otherwise);
             // What the key was needed for in the example is not under test: a file refused either way says nothing.
             if (TestConfigurations.read(without.toString()) instanceof ConfigResult.Valid(var absent, var _)
                     && TestConfigurations.read(with.toString()) instanceof ConfigResult.Valid(var written, var _)) {
                 assertThat(withoutPlaces(absent)).as("%s", place).isEqualTo(withoutPlaces(written));
-                checked.add(place.key());
+                checked.add(key);
             }
         }
         assertThat(checked).hasSizeGreaterThan(45);
@@ -242,13 +248,11 @@ final class SchemaTest {
                 .replaceAll("front\\.yaml:[0-9]+:[0-9]+|(definition|extendsDrain|countsRelays)=\\w+", "");
     }
 
-    private static @Nullable JsonNode defaultOf(KeyPositions.Place place) {
-        for (Map.Entry<String, JsonNode> object : objects().entrySet()) {
-            if (KeyPositions.matches(place, object.getKey())) {
-                return object.getValue().path("properties").path(place.key()).get("default");
-            }
-        }
-        return null;
+    private static @Nullable String titleOf(KeyPositions.Place place) {
+        return OBJECTS.keySet().stream()
+                .filter(title -> KeyPositions.matches(place, title))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Whether the schema refuses. */

@@ -47,7 +47,7 @@ final class CampaignTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("exhaustive")
     void eachDefectIsKeptOnceMadeSmallAndCanBeReplayedFromItsFileAndItsSeed() throws IOException {
         assertThat(campaign(FORGETFUL, "--seeds", "10", "--first-seed", "665")).isOne();
         List<Path> files;

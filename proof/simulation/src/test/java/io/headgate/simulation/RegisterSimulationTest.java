@@ -48,7 +48,7 @@ final class RegisterSimulationTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("exhaustive")
     void answersBeforeTheSyncAreFoundOutByPowerFailuresAndThePlanShrinksToAHandful() {
         Smallest smallest = smallest(Flaw.ANSWERS_BEFORE_SYNC, EnumSet.of(FaultKind.CRASH, FaultKind.LOSS));
         assertThat(smallest.plan.nodes()).isEqualTo(3);

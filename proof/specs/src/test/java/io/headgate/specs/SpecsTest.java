@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicContainer;
 import org.junit.jupiter.api.DynamicTest;
@@ -14,11 +13,11 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * Runs TLC on the models. A small one takes about two seconds, and as many run at once as there are cores. The time
- * limit is for a search that never ends.
+ * Runs TLC on the models, as many at once as there are cores. They do not depend on the Java code, so only the
+ * exhaustive level checks them. The time limit is for a search that never ends.
  */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
+@Tag("exhaustive")
 class SpecsTest {
     private static final Duration TIME_LIMIT = Duration.ofMinutes(14);
 
@@ -26,26 +25,11 @@ class SpecsTest {
     private final Judge judge = new Judge(Boolean.getBoolean("specs.update"));
 
     @TestFactory
-    Stream<DynamicContainer> theSmallModelOfEachSpecificationHolds() {
-        return tests(SpecsTest::isSmall);
-    }
-
-    @TestFactory
-    @Tag("exhaustive")
-    Stream<DynamicContainer> everyOtherModelHoldsOrIsRefutedAsRecorded() {
-        return tests(model -> !isSmall(model));
-    }
-
-    private static boolean isSmall(Model model) {
-        return model.name().equals("small");
-    }
-
-    private Stream<DynamicContainer> tests(Predicate<Model> which) {
+    Stream<DynamicContainer> everyModelHoldsOrIsRefutedAsRecorded() {
         return catalogue.specs().stream()
                 .map(spec -> DynamicContainer.dynamicContainer(
                         spec,
                         catalogue.models(spec).stream()
-                                .filter(which)
                                 .map(model -> DynamicTest.dynamicTest(model.name(), () -> check(model)))));
     }
 

@@ -31,6 +31,7 @@ class TlcTest {
     private Path folder;
 
     @Test
+    @Tag("exhaustive")
     void aSearchWithoutEndIsEnded() throws Exception {
         var result = new Tlc(folder, 1, Duration.ofSeconds(2)).run(counter("INIT Init NEXT Next"), _ -> {});
 
@@ -59,6 +60,7 @@ class TlcTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aMistakeInTheConfigurationIsTold() throws Exception {
         var result = new Tlc(folder, 1, Duration.ofMinutes(1)).run(counter("INIT Start NEXT Next"), _ -> {});
 

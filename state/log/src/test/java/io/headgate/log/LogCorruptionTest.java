@@ -156,7 +156,7 @@ final class LogCorruptionTest {
     @Tag("slow")
     void aFlippedBitAnywhereCostsOneEntryAtMostAndItsNameIsKnown() {
         // An odd stride still flips each of the eight bits.
-        int stride = TestLevel.isFull() ? 1 : 5;
+        int stride = TestLevel.isFull() ? 1 : 11;
         for (boolean isMaintained : new boolean[] {true, false}) {
             Image image = Image.of(isMaintained);
             for (String segment : List.of(FIRST, SECOND)) {

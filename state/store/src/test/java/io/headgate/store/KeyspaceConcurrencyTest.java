@@ -2,6 +2,7 @@ package io.headgate.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.testkit.TestLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class KeyspaceConcurrencyTest {
     private static final int KEYS = 80;
     private static final int ROUNDS = 1_500;
-    private static final int COMPACTIONS = 200_000;
+    private static final int COMPACTIONS = TestLevel.cases(200_000);
 
     private final Keyspace store = new Keyspace();
     private final AtomicBoolean isDone = new AtomicBoolean();

@@ -3,6 +3,7 @@ package io.headgate.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.headgate.testkit.TestLevel;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -25,7 +26,7 @@ class WatchConcurrencyTest {
     private static final int REVISIONS = 60_000;
 
     private static final int LONG_LOOKS = 20;
-    private static final int UNPACED_WRITES = 300_000;
+    private static final int UNPACED_WRITES = TestLevel.cases(300_000);
 
     private final Keyspace store = new Keyspace();
     private final AtomicLong seen = new AtomicLong(1);

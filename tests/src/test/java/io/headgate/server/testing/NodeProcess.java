@@ -36,7 +36,11 @@ public final class NodeProcess implements AutoCloseable {
      */
     public NodeProcess(Path folder, Map<String, String> more, List<String> arguments) throws IOException {
         log = folder.resolve("log");
-        List<String> command = QuickJava.headgate(List.of("-XX:+UseSerialGC"), arguments.toArray(String[]::new));
+        List<String> options = List.of("-XX:+UseSerialGC");
+        String[] words = arguments.toArray(String[]::new);
+        // Java loads all classes of an AOT cache, whether or not they are needed.
+        boolean logsClasses = more.getOrDefault("JAVA_TOOL_OPTIONS", "").contains("-Xlog:class+load");
+        List<String> command = logsClasses ? QuickJava.uncached(options, words) : QuickJava.headgate(options, words);
         var builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));

@@ -133,7 +133,7 @@ final class PreviousReleaseSqlTest {
 
     private Process startOlder(String[] arguments) throws IOException {
         String classPath = StoreUpgrade.classPath(Path.of(System.getProperty(PreviousReleaseTest.PROPERTY)));
-        Process process = new ProcessBuilder(QuickJava.headgate(List.of("-cp", classPath), arguments))
+        Process process = new ProcessBuilder(QuickJava.uncached(List.of("-cp", classPath), arguments))
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("older.log").toFile())
                 .start();

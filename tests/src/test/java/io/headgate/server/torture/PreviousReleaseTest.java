@@ -174,7 +174,7 @@ final class PreviousReleaseTest {
     }
 
     private void runOlder(String... arguments) throws IOException {
-        StorePrograms.run(QuickJava.headgate(List.of("-cp", older), arguments).toArray(String[]::new));
+        StorePrograms.run(QuickJava.uncached(List.of("-cp", older), arguments).toArray(String[]::new));
     }
 
     private void olderReleaseRejects(int member) throws Exception {

@@ -8,7 +8,11 @@ import io.headgate.configuration.TestConfigurations;
 import io.headgate.configuration.read.KeyPositions;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
@@ -21,6 +25,8 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
 final class MisspeltKeyTest {
 
     private static final YAMLMapper YAML = new YAMLMapper();
+
+    private static final int KEYS_AT_ONCE = 40;
 
     /** Their members are named by the author, so there is no right spelling. */
     private static final Set<String> FREE = Set.of(
@@ -82,25 +88,60 @@ final class MisspeltKeyTest {
         assertReported(place, wrong);
     }
 
-    /** The property samples the keys, so it can miss a new one for many runs. */
+    /**
+     * The property samples the keys, so it can miss a new one for many runs. Reading the file once for each key takes
+     * minutes, so many are misspelt together. One whose problem another hides is tried alone.
+     */
     @Test
     void everyKeyIsSuggestedForItsNameWithAnExtraLetter() {
-        assertThat(places).allSatisfy(place -> assertReported(place, place.key() + "q"));
+        List<KeyPositions.Place> remaining = new ArrayList<>(places);
+        while (!remaining.isEmpty()) {
+            Map<KeyPositions.Place, String> wrong = new LinkedHashMap<>();
+            Set<String> parents = new HashSet<>();
+            JsonNode changed = full.deepCopy();
+            for (KeyPositions.Place place : remaining) {
+                if (wrong.size() < KEYS_AT_ONCE
+                        && parents.stream().noneMatch(parent -> areNested(parent, place.path()))) {
+                    parents.add(place.path());
+                    wrong.put(place, place.key() + "q");
+                    rename(changed, place, place.key() + "q");
+                }
+            }
+            String text = changed.toString();
+            List<ConfigProblem> problems = TestConfigurations.problems(text);
+            wrong.forEach((place, name) -> {
+                if (problems.stream().noneMatch(problem -> reports(problem, text, place, name))) {
+                    assertReported(place, name);
+                }
+            });
+            remaining.removeAll(wrong.keySet());
+        }
+    }
+
+    private static boolean areNested(String path, String other) {
+        return path.startsWith(other) || other.startsWith(path);
+    }
+
+    private static void rename(JsonNode document, KeyPositions.Place place, String wrong) {
+        ObjectNode parent = KeyPositions.find(document, place);
+        parent.set(wrong, parent.remove(place.key()));
     }
 
     private void assertReported(KeyPositions.Place place, String wrong) {
         JsonNode changed = full.deepCopy();
-        ObjectNode parent = KeyPositions.find(changed, place);
-        parent.set(wrong, parent.remove(place.key()));
+        rename(changed, place, wrong);
         String text = changed.toString();
 
-        assertThat(TestConfigurations.problems(text)).anySatisfy(problem -> {
-            assertThat(problem.kind()).isEqualTo(ConfigProblem.Kind.UNKNOWN_KEY);
-            assertThat(problem.key()).isEqualTo(new KeyPositions.Place("", place.path(), wrong).toString());
-            assertThat(problem.suggestions()).contains(place.key());
-            int at = problem.at().column() - 1;
-            assertThat(text.substring(at, at + wrong.length() + 2)).isEqualTo('"' + wrong + '"');
-        });
+        assertThat(TestConfigurations.problems(text))
+                .as("%s as %s", place, wrong)
+                .anyMatch(problem -> reports(problem, text, place, wrong));
+    }
+
+    private static boolean reports(ConfigProblem problem, String text, KeyPositions.Place place, String wrong) {
+        return problem.kind() == ConfigProblem.Kind.UNKNOWN_KEY
+                && problem.key().equals(new KeyPositions.Place("", place.path(), wrong).toString())
+                && problem.suggestions().contains(place.key())
+                && text.startsWith('"' + wrong + '"', problem.at().column() - 1);
     }
 
     private static boolean isOfTheLanguage(KeyPositions.Place place) {

@@ -12,6 +12,7 @@ class SimulatedDayTest {
     private static final int NETWORKS = 300;
 
     @Test
+    @Tag("exhaustive")
     void aMeasuredMapIsNearTheOptimumWithoutOverloadOrOscillation() {
         var day = new SimulatedDay(NETWORKS, /* seed= */ 1, /* isMeasured= */ true);
         Outcome measured = day.run();

@@ -226,7 +226,7 @@ class Http2FloodTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("exhaustive")
     void manyRequestsOfWhichSomeAreCancelledAreWelcome() throws IOException {
         int requests = 100_000;
         int atATime = 50;

@@ -168,11 +168,17 @@ final class Http3LimitsTest extends Http3TestBase {
                         "rapid reset with a body",
                         client -> client.begin("POST", "/hold").send("x").cancel()),
                 flood("rapid reset after the response head", client -> {
-                    ClientStream stream = client.begin("POST", "/echo").send("x");
+                    // One at a time, a busy machine would stay below the rate that is allowed.
+                    List<ClientStream> streams = Stream.generate(
+                                    () -> client.begin("POST", "/echo").send("x"))
+                            .limit(20)
+                            .toList();
                     await(
-                            "a response head",
-                            () -> stream.isOver() || !stream.sections().isEmpty());
-                    stream.cancel();
+                            "the response heads",
+                            () -> streams.stream()
+                                    .allMatch(stream -> stream.isOver()
+                                            || !stream.sections().isEmpty()));
+                    streams.forEach(ClientStream::cancel);
                 }),
                 flood("streams that are reset without a head", client -> {
                     RawHttp3Connection.Stream stream = client.open();
