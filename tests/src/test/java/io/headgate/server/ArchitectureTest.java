@@ -1,5 +1,6 @@
 package io.headgate.server;
 
+import org.junit.jupiter.api.TestInstance;
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
 import static com.tngtech.archunit.core.domain.properties.HasName.AndFullName.Predicates.fullNameMatching;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks the dependency rules of ARCHITECTURE.md on the compiled classes. */
 @Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ArchitectureTest {
     /** Modules that are not on the class path of this test. */
     private static final List<String> OUTSIDE_THE_PROGRAM = List.of("release", "bench", "tools");
@@ -30,7 +32,8 @@ class ArchitectureTest {
     private static final String[] TEST_LIBRARIES = headgate("property history testkit simulation");
     private static final String[] DATA_PLANE = headgate("http preamble gossip balance nftables dns proxy");
 
-    private static final JavaClasses PRODUCT = new ClassFileImporter()
+    /** Not static, because it takes more heap than all later tests of this JVM. */
+    private final JavaClasses product = new ClassFileImporter()
             .withImportOption(location -> !location.contains("-tests.jar") && !location.contains("/test-classes/"))
             .importPackages("io.headgate");
 
@@ -48,14 +51,14 @@ class ArchitectureTest {
     void everyClassOfEveryModuleIsChecked() throws IOException {
         for (String module : Modules.all()) {
             if (!OUTSIDE_THE_PROGRAM.contains(module)) {
-                assertThat(Modules.classNames(module)).as(module).allMatch(PRODUCT::contain);
+                assertThat(Modules.classNames(module)).as(module).allMatch(product::contain);
             }
         }
     }
 
     @Test
     void packagesHaveNoCycles() {
-        slices().matching("io.headgate.(**)").should().beFreeOfCycles().check(PRODUCT);
+        slices().matching("io.headgate.(**)").should().beFreeOfCycles().check(product);
     }
 
     /** Maven allows every transitive dependency. These packages may use only base and what is listed. */
@@ -113,7 +116,7 @@ class ArchitectureTest {
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(allowed)
-                .check(PRODUCT);
+                .check(product);
     }
 
     /**
@@ -140,7 +143,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(headgate(forbidden))
-                .check(PRODUCT);
+                .check(product);
     }
 
     @Test
@@ -151,7 +154,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(TEST_LIBRARIES)
-                .check(PRODUCT);
+                .check(product);
     }
 
     @Test
@@ -162,7 +165,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("java.net..", "java.nio.file..", "java.nio.channels..")
-                .check(PRODUCT);
+                .check(product);
     }
 
     /** They may use the address classes of java.net, which are values. */
@@ -188,7 +191,7 @@ class ArchitectureTest {
                 .orShould()
                 .dependOnClassesThat()
                 .areAssignableTo(Executor.class)
-                .check(PRODUCT);
+                .check(product);
     }
 
     /** Trust, deadlines, size limits and the outbound proxy have one set-up. acme4j's API has the JDK's types. */
@@ -200,14 +203,14 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("java.net.http..")
-                .check(PRODUCT);
+                .check(product);
         noClasses()
                 .that()
                 .resideOutsideOfPackages(headgate("apiclient"))
                 .should()
                 .accessClassesThat()
                 .haveFullyQualifiedName("java.net.http.HttpClient")
-                .check(PRODUCT);
+                .check(product);
         noClasses()
                 .that()
                 .resideOutsideOfPackages(headgate("demo"))
@@ -216,7 +219,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching(".*[.]Https?URLConnection")
-                .check(PRODUCT);
+                .check(product);
     }
 
     /** Background work belongs in a supervised task. These threads are something else. */
@@ -245,7 +248,7 @@ class ArchitectureTest {
                 .should()
                 .accessTargetWhere(target(fullNameMatching(
                         "java[.].*[.](Thread[.](of|startVirtual|<init>)|Executors[.]new|\\w*PoolExecutor[.]<init>).*")))
-                .check(PRODUCT);
+                .check(product);
     }
 
     @Test
@@ -256,7 +259,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("org.shredzone..", "org.jose4j..")
-                .check(PRODUCT);
+                .check(product);
     }
 
     /** Bouncy Castle has thousands of classes, which a node loads only to order certificates or to verify bcrypt. */
@@ -268,7 +271,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("org.bouncycastle..")
-                .check(PRODUCT);
+                .check(product);
     }
 
     @Test
@@ -279,7 +282,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("org.apache.kafka..")
-                .check(PRODUCT);
+                .check(product);
     }
 
     @Test
@@ -290,7 +293,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("com.nimbusds..")
-                .check(PRODUCT);
+                .check(product);
     }
 
     @Test
@@ -303,7 +306,7 @@ class ArchitectureTest {
                 .should()
                 .accessTargetWhere(target(name("getHostAddress")))
                 .because("it does not write IPv6 addresses as RFC 5952 requires")
-                .check(PRODUCT);
+                .check(product);
     }
 
     @Test
@@ -324,7 +327,7 @@ class ArchitectureTest {
                 .accessField(System.class, "out")
                 .orShould()
                 .accessField(System.class, "err")
-                .check(PRODUCT);
+                .check(product);
     }
 
     @Test
@@ -337,6 +340,6 @@ class ArchitectureTest {
                 .resideInAPackage("java.lang.reflect..")
                 .orShould()
                 .callMethod(Class.class, "forName", String.class)
-                .check(PRODUCT);
+                .check(product);
     }
 }

@@ -103,6 +103,7 @@ final class SearchCoverageTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aSafetyMarginIsFollowedBeyondTheDefaultBounds() {
         assertThat(check("n: 5000", KEEP_THREE, "n >= 0", "").witness()).hasSize(5);
         assertThat(check("n: 10", DRAIN, "n >= 7", "").witness()).hasSize(4);

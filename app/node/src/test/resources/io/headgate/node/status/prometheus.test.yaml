@@ -97,16 +97,16 @@ tests:
   - name: a certificate rings two weeks ahead, and louder two days ahead
     interval: 1h
     input_series:
-      # Thirteen days after 1970 began.
-      - { series: 'headgate_certificate_end_timestamp_seconds{job="headgate",instance="a",file="web.pem"}', values: 1123200x400 }
-      - { series: 'headgate_certificate_end_timestamp_seconds{job="headgate",instance="a",file="new.pem"}', values: 9000000x400 }
+      # Time starts in 1970. The first has 13 days left, and 42 hours in its third hour.
+      - { series: 'headgate_certificate_end_timestamp_seconds{job="headgate",instance="a",file="web.pem"}', values: 1123200 1123200 158400 }
+      - { series: 'headgate_certificate_end_timestamp_seconds{job="headgate",instance="a",file="new.pem"}', values: 9000000x2 }
     promql_expr_test:
       - expr: count by (alertname, file) (ALERTS{alertstate="firing"})
         eval_time: 1h
         exp_samples:
           - { labels: '{alertname="HeadgateCertificateEnds",file="web.pem"}', value: 1 }
       - expr: count by (alertname, file) (ALERTS{alertstate="firing"})
-        eval_time: 270h
+        eval_time: 2h
         exp_samples:
           - { labels: '{alertname="HeadgateCertificateEnds",file="web.pem"}', value: 1 }
           - { labels: '{alertname="HeadgateCertificateEndsNow",file="web.pem"}', value: 1 }

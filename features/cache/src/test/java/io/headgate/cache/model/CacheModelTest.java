@@ -76,7 +76,7 @@ class CacheModelTest {
     Path directory;
 
     @ParameterizedTest
-    @CsvSource({"AUTO, false, 0", "AUTO, true, 1"})
+    @CsvSource("AUTO, true, 1")
     void noResponseIsTruncatedPurgedOrForeignAndNothingLeaks(IoTransport transport, boolean hasDisk, int run)
             throws Exception {
         search(transport, hasDisk, run, /* steps= */ 3_000);
@@ -84,7 +84,7 @@ class CacheModelTest {
 
     @Tag("exhaustive")
     @ParameterizedTest
-    @CsvSource({"AUTO, false, 2", "AUTO, true, 3", "NIO, true, 4"})
+    @CsvSource({"AUTO, false, 0", "AUTO, false, 2", "AUTO, true, 3", "NIO, true, 4"})
     void theSameHoldsForLongRuns(IoTransport transport, boolean hasDisk, int run) throws Exception {
         search(transport, hasDisk, run, TestLevel.cases(50_000));
     }

@@ -25,6 +25,7 @@ final class CanarySimulationTest {
     private static final List<String> NODES = List.of("a", "b", "c");
 
     @Test
+    @Tag("exhaustive")
     void atMostOnePercentOfHarmlessCanariesFail() {
         List<State> ends = ends(USUAL_RATE, random -> List.of(3, 30, 100, 300).get(random.nextInt(4)));
 
