@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 @Tag("system-package")
 final class PagesTest {
     private static final String JAVA_HOME = System.getProperty("java.home");
+    private static final String FIRST_PAGE = "docs/start/first-proxy.md";
 
     @Test
     void everyPageFollowsTheConventions() throws Exception {
@@ -44,12 +45,22 @@ final class PagesTest {
     }
 
     @Test
-    void everyStartPagePrintsWhatItShows() throws Exception {
+    void theFirstStartPagePrintsWhatItShows() throws Exception {
+        assertPrintWhatTheyShow(List.of(FIRST_PAGE));
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void everyOtherStartPagePrintsWhatItShows() throws Exception {
+        assertPrintWhatTheyShow(pages().stream()
+                .filter(page -> page.startsWith("docs/start/") && !page.equals(FIRST_PAGE))
+                .toList());
+    }
+
+    private static void assertPrintWhatTheyShow(List<String> pages) throws Exception {
         Counterparts.require("ip", "openssl", "dig", "curl", "jq");
         assumeTrue(Shell.run("unshare", "--mount", "--net", "true").exitCode() == 0, "no machine of its own");
         Path clone = MadePackages.get().clone;
-        List<String> pages =
-                pages().stream().filter(page -> page.startsWith("docs/start/")).toList();
         assertThat(pages).isNotEmpty();
         List<String> command = new ArrayList<>(List.of("docs/try"));
         command.addAll(pages);

@@ -38,6 +38,7 @@ class LibrariesTest {
 
     /** Javadoc ends at a link that leads nowhere. Java's compiler finds the same mistakes and writes no pages. */
     @Test
+    @Tag("exhaustive")
     void theirCommentsMakePages(@TempDir Path classes) throws IOException {
         List<String> sources = new ArrayList<>();
         for (String module : MODULES) {

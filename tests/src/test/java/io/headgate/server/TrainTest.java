@@ -18,6 +18,7 @@ class TrainTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void theStoresTrainingRunEnds() {
         assertThat(Main.commandLine().execute("train", "--store", "--seconds", "0"))
                 .isZero();

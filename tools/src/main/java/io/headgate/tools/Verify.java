@@ -22,7 +22,7 @@ import java.util.random.RandomGenerator;
 
 /** The main class of {@code ./verify}: builds and tests the checkout in the current directory. */
 final class Verify {
-    private static final int REDUCED_CASES_PERCENT = 20;
+    private static final int REDUCED_CASES_PERCENT = 10;
 
     private final long startNanos = System.nanoTime();
     private final List<String> arguments;

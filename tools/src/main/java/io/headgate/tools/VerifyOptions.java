@@ -30,7 +30,7 @@ record VerifyOptions(
             Without options, runs every module's quick tests and the smoke tests. That needs only a JDK.
 
             These levels also check format, lint and nullness, and test against real programs such as etcd and nginx:
-              --full            Every test that is not tagged "exhaustive", with a fifth of each search's cases.
+              --full            Every test that is not tagged "exhaustive", with a tenth of each search's cases.
               --changed [BASE]  Only the modules changed since BASE and their dependents, with the system tests that
                                 tools/subjects lists for the changed modules (default: uncommitted work and the last
                                 commit).

@@ -22,6 +22,7 @@ class ShrinkingChallengeTest {
     private static final int TEST_CASES = 100_000;
 
     @TestFactory
+    @Tag("exhaustive")
     Stream<DynamicTest> everyProblemIsRefutedByItsSmallestValueInAsFewCallsAsTheBestNeed() {
         return ShrinkingChallenge.all().stream()
                 .map(challenge -> DynamicTest.dynamicTest(challenge.name(), () -> {

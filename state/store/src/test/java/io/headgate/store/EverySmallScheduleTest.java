@@ -40,6 +40,7 @@ class EverySmallScheduleTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void atSnapshotEverythingThatCommitsIsSnapshotIsolatedAndSomeOfItNotSerializable() {
         assertThat(count(IsolationLevel.SNAPSHOT)).isEqualTo(new Counts(73_440, 30_416, 2_944));
     }

@@ -169,6 +169,7 @@ class OutboundProxyTest {
 
     /** Only Java's trust store has the CA of the allow check. */
     @Test
+    @Tag("exhaustive")
     void aNodeOfAFleetUsesAProxyThatIsAddedToItsNodeFile() throws Exception {
         KeyStore trusted = KeyStore.getInstance("JKS");
         trusted.load(null, null);

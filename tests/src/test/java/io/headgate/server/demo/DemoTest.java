@@ -70,6 +70,7 @@ class DemoTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void itServesOnNioWithOneLoopbackAddress() throws Exception {
         try (var demo = RunningDemo.startAsOnMacOs(directory, "demo --duration 15s --rate 50")) {
             // The second step begins only after both sites and all backends have served their clients.

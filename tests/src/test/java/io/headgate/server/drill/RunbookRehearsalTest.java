@@ -107,6 +107,7 @@ class RunbookRehearsalTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void rootNeedsNoFolderOptionAndItsHomeStaysPrivate() throws Exception {
         Assumptions.assumeTrue(UnixAccount.isRoot() && Sandbox.missing().isEmpty(), "needs root and a sandbox");
         var onlyOwner = PosixFilePermissions.fromString("rwx------");

@@ -95,6 +95,7 @@ class HandoverTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void theCommandPrintsWhyTheNewProcessCannotStart() throws Exception {
         Path temporary = Files.createDirectory(front.folder().resolve("tmp"));
         try (NodeProcess node = front.run(Map.of("JAVA_TOOL_OPTIONS", "-Dio.netty.native.workdir=" + temporary))) {

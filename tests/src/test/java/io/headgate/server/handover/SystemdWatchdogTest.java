@@ -92,6 +92,7 @@ final class SystemdWatchdogTest {
     @ParameterizedTest
     @Tag("system-node")
     @ValueSource(strings = {"node: { name: a }", "node: { name: a }\nstore: {}"})
+    @Tag("exhaustive")
     void aNodeThatServesNoTrafficPings(String role) throws Exception {
         Path file =
                 Files.writeString(folder.resolve("node.yaml"), """

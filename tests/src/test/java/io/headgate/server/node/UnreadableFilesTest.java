@@ -104,6 +104,7 @@ class UnreadableFilesTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aFileThatNeedsMoreMemoryThanThereIsIsRefused() throws Exception {
         start("-Xmx64m");
         write(

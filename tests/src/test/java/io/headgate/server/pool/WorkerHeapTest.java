@@ -22,6 +22,7 @@ final class WorkerHeapTest {
     private static final Pattern TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
 
     @Test
+    @Tag("exhaustive")
     void thirtyTwoIdleWorkersAtMostDoubleTheLiveHeap(@TempDir Path directory) throws Exception {
         long one = liveHeapBytes(directory, 1);
         long many = liveHeapBytes(directory, 32);

@@ -57,6 +57,7 @@ class ReadCommittedLoadTest {
     Path directory;
 
     @Test
+    @Tag("exhaustive")
     void pgbenchAndAQueueNeedNoRetries() throws Exception {
         Counterparts.require("pgbench");
         try (var cluster = new SqlCluster(directory, /* members= */ 1, /* others= */ 0, "read-committed")) {

@@ -38,6 +38,7 @@ final class SqlOnEtcdTest {
     private static final SqlUser USER = new SqlUser("ada", /* mayWrite= */ true, /* mayReadAll= */ true);
 
     @Test
+    @Tag("exhaustive")
     void aNodeThatIsNoMemberRewritesAndChangesLargeTables() throws IOException {
         try (var member = new EphemeralMember();
                 EtcdServer server = EtcdServer.start(

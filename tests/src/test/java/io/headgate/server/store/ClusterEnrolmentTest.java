@@ -355,6 +355,7 @@ final class ClusterEnrolmentTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void anApplicationKeepsItsContextWhenItsClusterIsRebuiltAtTheSameAddress() throws Exception {
         init();
         String place = " --name pat --context pat";

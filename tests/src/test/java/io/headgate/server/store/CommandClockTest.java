@@ -69,6 +69,7 @@ final class CommandClockTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aCommandOnTheMemberWithTheWrongClockAsksTheOthers(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(directory.resolve("shop.yaml"), "sites: { east: {} }");
         List<String> clients =

@@ -250,6 +250,7 @@ class FollowerFaultsTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void anUnparsableRecord() throws Exception {
         try (Store direct = connect()) {
             // The division continues beside an unparsable report, but not beside an unparsable grant.

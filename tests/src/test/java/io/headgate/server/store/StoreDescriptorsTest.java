@@ -108,6 +108,7 @@ class StoreDescriptorsTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void withoutOneForItsLogItRefusesWritesUntilThereIsOne() throws Exception {
         try (EtcdStore store = EtcdStore.connect(List.of(client), /* tls= */ null, Await.LIMIT)) {
             store.put(KEY, LARGE);

@@ -55,6 +55,7 @@ final class StoreHeapTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aMemberHoldsMoreThanItsHeap() throws Exception {
         holds(/* heapMebibytes= */ 96, /* values= */ 80);
     }

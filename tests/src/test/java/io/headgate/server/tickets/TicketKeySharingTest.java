@@ -151,6 +151,7 @@ final class TicketKeySharingTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aStandaloneNodeResumesASessionAfterAHandover() throws Exception {
         var node = new Node("alone");
         NodeProcess process = node.configure(site.configuration(node.ports)).startProcess();

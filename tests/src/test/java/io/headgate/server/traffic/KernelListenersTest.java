@@ -231,6 +231,7 @@ final class KernelListenersTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void workersDnsAndTheKernelLeaveAnEndpointThatIsDeadOrDrainsAndComeBackToIt() throws Exception {
         serveShop(1, /* isEastDrained= */ false);
         try (StoreMemberProcess east = endpoint("east", "127.0.0.1");

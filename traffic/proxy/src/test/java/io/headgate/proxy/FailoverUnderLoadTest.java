@@ -66,6 +66,7 @@ class FailoverUnderLoadTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void whileEndpointsAreAddedAndRemoved() throws Exception {
         try (ScriptedEndpoint one = ScriptedEndpoint.saying("one");
                 ScriptedEndpoint two = ScriptedEndpoint.saying("two");

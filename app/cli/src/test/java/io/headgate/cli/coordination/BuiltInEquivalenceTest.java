@@ -52,6 +52,7 @@ final class BuiltInEquivalenceTest {
             references   | ordered: [delete target]                | 0
             on-call      | promise: its-own                        | 2
             """)
+    @Tag("exhaustive")
     void aRewrittenObjectGetsTheSameVerdict(String piece, String keys, int length) throws IOException {
         List<CoordinationClaim> claims = Claims.read(Files.readString(OBJECTS) + """
                 claims:

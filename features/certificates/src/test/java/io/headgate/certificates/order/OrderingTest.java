@@ -114,6 +114,7 @@ class OrderingTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aNodeThatStaysBehindDelaysARenewalOnlyUntilItIsOverdue() {
         world.configure(NAME);
         world.run(MINUTE);

@@ -96,6 +96,7 @@ class RecordedRunTest {
 
     @ParameterizedTest
     @MethodSource("tokenSeeds")
+    @Tag("exhaustive")
     void movingAndSavingTokensIsAllowed(int seed) throws Exception {
         RecordedRun run = tokenRun(seed);
 

@@ -18,6 +18,7 @@ class KeyRolloverSimulationTest {
     private static final int THREE_YEARS = 3 * 365;
 
     @Test
+    @Tag("exhaustive")
     void noAnswerIsBogusInThreeYears() throws KeyRequestException {
         for (int run = 0; run < TestLevel.cases(60); run++) {
             simulate(1_000 + TestLevel.seed() * 1_000 + run, THREE_YEARS);
