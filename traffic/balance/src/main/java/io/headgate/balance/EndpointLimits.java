@@ -6,7 +6,7 @@ package io.headgate.balance;
  * @param connections open connections, at least 1; for the owner of the connections, the balancer does not count them
  * @param pending requests waiting for a connection, 0 or more; likewise for the owner of the connections
  * @param requests requests in flight, at least 1; an endpoint that has as many is passed over by {@link Balancer#pick}
- * @param relays tunnels and TCP connections that count towards none of the other limits, 0 or more
+ * @param relays tunnels, TCP connections and slow clients that count towards none of the other limits, 0 or more
  */
 public record EndpointLimits(int connections, int pending, int requests, int relays) {
     private static final ValidRange AT_LEAST_ONE = new ValidRange(1, Integer.MAX_VALUE);

@@ -278,11 +278,14 @@ public final class EndpointSelector {
         }
     }
 
-    /** Exempts the current attempt, which has become a tunnel, from the endpoint's default limits. */
-    void upgraded() {
-        if (state != null) {
+    /** Sets whether the current attempt is {@linkplain LimitExemption exempt} from the endpoint's default limits. */
+    void setExempt(boolean isExempt) {
+        if (isExempt && exemption == null && state != null) {
             exemption =
                     LimitExemption.of(state, upstream(), requirePool().pool().protocol() != Pool.Protocol.HTTP2);
+        } else if (!isExempt && exemption != null) {
+            exemption.end();
+            exemption = null;
         }
     }
 
@@ -311,10 +314,7 @@ public final class EndpointSelector {
         }
         state = null;
         upstream = null;
-        if (exemption != null) {
-            exemption.end();
-            exemption = null;
-        }
+        setExempt(false);
         EndpointStats stats = at.stats();
         stats.inFlight--;
         stats.attemptEnded(

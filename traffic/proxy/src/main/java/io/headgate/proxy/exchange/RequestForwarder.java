@@ -146,6 +146,8 @@ public final class RequestForwarder extends TimerWheel.Timer
     private long readTimeoutNanos;
     /** Whether back-pressure has stopped the reading of the response. */
     private boolean isResponsePaused;
+    /** Whether the response has been paused at any time. */
+    private boolean hasSlowReader;
     /** Whether the route buffers responses and, once there is a head, whether this one is buffered. */
     private boolean buffersResponse;
     /** Whether only the pool's protocol asks for that. */
@@ -298,6 +300,7 @@ public final class RequestForwarder extends TimerWheel.Timer
         requestEnded = false;
         responseEnded = false;
         isResponsePaused = false;
+        hasSlowReader = false;
         wantsNewConnection = false;
         adopt(route, startNanos);
     }
@@ -596,9 +599,19 @@ public final class RequestForwarder extends TimerWheel.Timer
         } else if (state == State.SENT) {
             disarmPhase();
         }
+        if (!requestComplete) {
+            updateExemption();
+        }
         if (!requestComplete && to.writable()) {
             downstream.resumeRequest();
         }
+    }
+
+    /** Exempts the attempt from the endpoint's default limits while its duration is up to the client. */
+    private void updateExemption() {
+        UpstreamStream to = stream;
+        boolean awaitsBody = !requestComplete && to != null && to.writable();
+        selector.setExempt(state == State.TUNNEL || hasSlowReader || awaitsBody);
     }
 
     /** Sends the buffered part of the request body, and its end if that has arrived. */
@@ -777,6 +790,7 @@ public final class RequestForwarder extends TimerWheel.Timer
             trailers = requestTrailers;
         } else if (to != null) {
             trailers = requestTrailers;
+            updateExemption();
             to.sendEnd(requestTrailers);
             if (state == State.SENT) {
                 armResponseTimeout(System.nanoTime());
@@ -802,6 +816,7 @@ public final class RequestForwarder extends TimerWheel.Timer
             to.flush();
             if (!requestComplete) {
                 restartReadTimeout();
+                updateExemption();
             }
         }
     }
@@ -809,6 +824,7 @@ public final class RequestForwarder extends TimerWheel.Timer
     @Override
     public void upstreamWritable() {
         restartReadTimeout();
+        updateExemption();
         if (bufferedRequest != null) {
             bufferedRequest.send();
         } else if (requestHasBody || state == State.TUNNEL) {
@@ -1005,7 +1021,7 @@ public final class RequestForwarder extends TimerWheel.Timer
         }
         state = response.status() == 101 ? State.TUNNEL : State.RESPONDING;
         if (state == State.TUNNEL) {
-            selector.upgraded();
+            updateExemption();
         }
         head.release();
         releaseBufferedRequestIfSent();
@@ -1073,6 +1089,8 @@ public final class RequestForwarder extends TimerWheel.Timer
     /** Stops reading the response. The client is now the bottleneck, and the downstream's write timeout applies. */
     void pauseResponse(UpstreamStream from) {
         isResponsePaused = true;
+        hasSlowReader = true;
+        updateExemption();
         from.pauseResponse();
         disarmPhase();
     }

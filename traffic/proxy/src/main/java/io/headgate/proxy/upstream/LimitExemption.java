@@ -4,8 +4,9 @@ import io.headgate.balance.EndpointState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a tunnel or TCP connection from counting towards its endpoint's default limits. Those are meant for requests,
- * and a thousand idle WebSockets would leave room for none. Any thread may end it, once.
+ * Keeps a tunnel, a TCP connection or a request that waits for its client from counting towards its endpoint's default
+ * limits. Those are meant for requests that wait for the endpoint, and a thousand idle WebSockets or slow downloads
+ * would leave room for none. Any thread may end it, once.
  */
 public final class LimitExemption {
     private final EndpointState state;
@@ -23,7 +24,7 @@ public final class LimitExemption {
      */
     public static @Nullable LimitExemption of(EndpointState state, ConnectionPool upstream, boolean ownsConnection) {
         ConnectionLimiter<?> limiter = upstream.limiter();
-        if (!state.tryExempt(limiter.maxExempt())) {
+        if (limiter.maxExempt() == 0 || !state.tryExempt(limiter.maxExempt())) {
             return null;
         }
         if (ownsConnection) {

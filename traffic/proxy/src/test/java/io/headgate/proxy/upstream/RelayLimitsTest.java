@@ -16,6 +16,7 @@ import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
 import io.headgate.proxy.testing.TcpEndpoint;
 import io.headgate.proxy.testing.UdpEcho;
+import io.headgate.testkit.Await;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -111,6 +112,55 @@ class RelayLimitsTest {
             RunningProxy.await("the request", () -> endpoint.accepted() == 6);
 
             assertThat(proxy.exchange(get).body()).contains("overloaded");
+        }
+    }
+
+    @Test
+    void slowReadersLeaveTheLimitsToOtherRequests() throws Exception {
+        try (var endpoint = new ScriptedEndpoint((self, wire) -> {
+            if (self.receiveHead(wire).contains("/small")) {
+                wire.send("HTTP/1.1 200 OK\r\nContent-Length: 0\r\nConnection: close\r\n\r\n");
+                return;
+            }
+            wire.send("HTTP/1.1 200 OK\r\nContent-Length: 100000000000\r\n\r\n");
+            while (true) {
+                wire.send("x".repeat(64 << 10));
+            }
+        })) {
+            proxy.serve(SnapshotBuilder.to(endpoint).endpointLimits(new EndpointLimits(1, 1, 1, /* relays= */ 100)));
+            for (int i = 0; i < 3; i++) {
+                RawHttp1Connection reader = proxy.connect().send("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
+                sockets.add(reader::close);
+                assertThat(reader.readHead()).startsWith("HTTP/1.1 200 ");
+
+                Await.until(
+                        "a small request",
+                        () -> proxy.exchange("GET /small HTTP/1.1\r\nHost: a\r\n\r\n")
+                                        .status()
+                                == 200);
+            }
+        }
+    }
+
+    @Test
+    void anUploadCountsOnceItWaitsForTheEndpoint() throws Exception {
+        String get = "GET /small HTTP/1.1\r\nHost: a\r\n\r\n";
+        try (var endpoint = new ScriptedEndpoint((self, wire) -> {
+            if (self.receiveHead(wire).contains("/small")) {
+                wire.send("HTTP/1.1 200 OK\r\nContent-Length: 0\r\nConnection: close\r\n\r\n");
+            } else {
+                wire.readRest();
+            }
+        })) {
+            proxy.serve(SnapshotBuilder.to(endpoint).endpointLimits(new EndpointLimits(1, 1, 1, /* relays= */ 100)));
+            RawHttp1Connection upload = proxy.connect().send("PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\n\r\n");
+            sockets.add(upload::close);
+            RunningProxy.await("the upload", () -> endpoint.accepted() == 1);
+            Await.until("a small request", () -> proxy.exchange(get).status() == 200);
+
+            upload.send("x");
+
+            Await.until("a rejection", () -> proxy.exchange(get).body().contains("overloaded"));
         }
     }
 
