@@ -290,7 +290,7 @@ public record PoolConfig(
     /**
      * Per endpoint: open connections, requests waiting for one, requests running; each {@code 1..1000000}.
      *
-     * @param countsRelays whether tunnels, TCP connections and requests that wait for their clients count towards them too
+     * @param countsRelays whether tunnels, TCP connections and slow clients count towards them too
      */
     public record Limits(int connections, int pending, int requests, boolean countsRelays) {
         public static final IntRange RANGE = new IntRange(1, 1_000_000);
