@@ -214,11 +214,9 @@ final class SchemaTest {
         JsonNode full = YAML.readTree(TestConfigurations.full());
         Set<String> checked = new HashSet<>();
         for (KeyPositions.Place place : KeyPositions.of(full)) {
-            String title = titleOf(place);
-            JsonNode otherwise = title == null
-                    ? null
-                    : OBJECTS.get(title).at("/properties").path(place.key()).get("default");
-            String key = title + ": " + place.key();
+            JsonNode object = objectOf(place);
+            JsonNode otherwise = object.path("properties").path(place.key()).get("default");
+            String key = object.path("title") + ": " + place.key();
             if (otherwise == null || isBoundedByANeighbour(place) || (checked.contains(key) && !TestLevel.isFull())) {
                 continue;
             }
@@ -248,11 +246,12 @@ final class SchemaTest {
                 .replaceAll("front\\.yaml:[0-9]+:[0-9]+|(definition|extendsDrain|countsRelays)=\\w+", "");
     }
 
-    private static @Nullable String titleOf(KeyPositions.Place place) {
-        return OBJECTS.keySet().stream()
-                .filter(title -> KeyPositions.matches(place, title))
+    private static JsonNode objectOf(KeyPositions.Place place) {
+        return OBJECTS.entrySet().stream()
+                .filter(object -> KeyPositions.matches(place, object.getKey()))
+                .map(Map.Entry::getValue)
                 .findFirst()
-                .orElse(null);
+                .orElse(JSON.missingNode());
     }
 
     /** Whether the schema refuses. */
