@@ -15,7 +15,7 @@ record TestPrograms(String path, List<String> missing) {
     static TestPrograms provide(VerifyOptions options, Checkout checkout) throws IOException, InterruptedException {
         List<String> missing = List.of();
         boolean installs = options.has(VerifyOptions.Flag.INSTALL);
-        if (installs || options.profile() == BuildProfile.CHECKS) {
+        if (installs || !(options.level() instanceof VerifyOptions.Level.Quick)) {
             List<String> groups = options.isAll() ? List.of("tests", "exhaustive") : List.of("tests");
             missing = counterparts(options, checkout, installs ? "install" : "fetch", groups)
                     .lines()

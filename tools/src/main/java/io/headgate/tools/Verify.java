@@ -18,6 +18,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.random.RandomGenerator;
 
 /** The main class of {@code ./verify}: builds and tests the checkout in the current directory. */
@@ -42,7 +44,7 @@ final class Verify {
         this.target = Files.createDirectories(root.resolve(options.profile().directory()));
     }
 
-    static void main(String[] arguments) throws IOException, InterruptedException {
+    static void main(String[] arguments) throws IOException, InterruptedException, ExecutionException {
         if (List.of(arguments).contains("--help") || List.of(arguments).contains("-h")) {
             System.out.print(VerifyOptions.HELP);
             return;
@@ -60,7 +62,7 @@ final class Verify {
     }
 
     /** Two runs in one checkout would overwrite each other's classes and reports, so the second one waits. */
-    private boolean runExclusively() throws IOException, InterruptedException {
+    private boolean runExclusively() throws IOException, InterruptedException, ExecutionException {
         try (var lock =
                 FileChannel.open(target.resolveSibling("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             if (lock.tryLock() == null) {
@@ -71,7 +73,7 @@ final class Verify {
         }
     }
 
-    private boolean run() throws IOException, InterruptedException {
+    private boolean run() throws IOException, InterruptedException, ExecutionException {
         var subjects = SystemTestSubjects.read(reactor.root());
         TestSelection selection = switch (options.level()) {
             case Level.Changed(String base) -> TestSelection.ofChanges(checkout.changedSince(base), reactor, subjects);
@@ -108,9 +110,16 @@ final class Verify {
             properties.add("-Dsurefire.includesFile=" + listTestClasses(selection, passed));
         }
         Map<String, String> environment = environment(seed, missing);
-        if (checkout.run(mavenCommand(selection, properties, programs), environment) != 0
-                || !runWorkerMatrix(passed, programs, environment)) {
-            return summarize(seed, missing, "the build failed; see the lines with [ERROR] above");
+        var checks = new FutureTask<>(() -> !options.has(Flag.SKIP_QUICK) || runChecks(selection, environment));
+        Thread.ofVirtual().start(checks);
+        boolean isBuilt = checkout.run(testCommand(selection, properties, programs), environment) == 0
+                && runWorkerMatrix(passed, programs, environment);
+        boolean isChecked = checks.get();
+        if (!isBuilt || !isChecked) {
+            return summarize(
+                    seed,
+                    missing,
+                    (isBuilt ? "the checks" : "the build") + " failed; see the lines with [ERROR] above");
         }
         if (reactor.withDependencies(selection.projects()).contains(reactor.named("server"))) {
             output.publishClassPath();
@@ -119,6 +128,18 @@ final class Verify {
             return summarize(seed, missing, "JaCoCo could not write the coverage report");
         }
         return summarize(seed, missing, /* buildProblem= */ "");
+    }
+
+    /**
+     * Checks the code beside tests that reuse the unchecked build, and returns whether it passed. The modules form a
+     * long chain, so the tests often leave a core idle. The low priority limits the checks to that time.
+     */
+    private boolean runChecks(TestSelection selection, Map<String, String> environment)
+            throws IOException, InterruptedException {
+        new BuildOutput(reactor, BuildProfile.CHECKS).deleteIfPomChanged();
+        List<String> command = new ArrayList<>(List.of("nice", "-n", "19"));
+        command.addAll(mavenCommand(selection, List.of("-P" + BuildProfile.CHECKS.id()), "test-compile"));
+        return checkout.run(command, environment) == 0;
     }
 
     /** Returns whether the builds succeeded. The results of the tests are in their reports. */
@@ -136,7 +157,7 @@ final class Verify {
                     setting,
                     "-Dsurefire.reportNameSuffix=" + WorkerMatrix.reportSuffix(workers),
                     "-Dsurefire.includesFile=" + Files.write(target.resolve("worker-tests.txt"), classes));
-            if (checkout.run(mavenCommand(matrix.selection(), properties, programs), environment) != 0) {
+            if (checkout.run(testCommand(matrix.selection(), properties, programs), environment) != 0) {
                 return false;
             }
         }
@@ -174,24 +195,30 @@ final class Verify {
         return reactor.root().relativize(classPath);
     }
 
-    private List<String> mavenCommand(TestSelection selection, List<String> properties, TestPrograms programs) {
+    private List<String> testCommand(TestSelection selection, List<String> properties, TestPrograms programs) {
+        List<String> words = new ArrayList<>();
+        words.add("-P" + options.profile().id() + (options.isAll() ? ",coverage" : ""));
+        words.add("-Dtests.path=" + programs.path());
+        // Otherwise Maven skips the dependents of a module whose tests fail. The reports decide the result instead.
+        words.add("-Dmaven.test.failure.ignore=true");
+        words.add("-Dsurefire.failIfNoSpecifiedTests=false");
+        if (!selection.tags().isEmpty()) {
+            words.add("-Dgroups=" + selection.tags());
+        }
+        words.addAll(properties);
+        return mavenCommand(selection, words, "verify");
+    }
+
+    private List<String> mavenCommand(TestSelection selection, List<String> words, String phase) {
         List<String> command =
                 new ArrayList<>(List.of(reactor.root().resolve("mvnw").toString(), "-B", "--fail-at-end"));
-        command.add("-P" + options.profile().id() + (options.isAll() ? ",coverage" : ""));
-        command.add("-Dtests.path=" + programs.path());
-        // Otherwise Maven skips the dependents of a module whose tests fail. The reports decide the result instead.
-        command.add("-Dmaven.test.failure.ignore=true");
-        command.add("-Dsurefire.failIfNoSpecifiedTests=false");
-        if (!selection.tags().isEmpty()) {
-            command.add("-Dgroups=" + selection.tags());
-        }
         if (!isEveryModule(selection)) {
             command.addAll(List.of("-pl", String.join(",", selection.directories()), "-am"));
         }
-        command.addAll(properties);
+        command.addAll(words);
         command.addAll(options.mavenArguments());
         // Maven uses the first of two equal options, so the user's --threads wins.
-        command.addAll(List.of("--threads", "2", "verify"));
+        command.addAll(List.of("--threads", "2", phase));
         return command;
     }
 

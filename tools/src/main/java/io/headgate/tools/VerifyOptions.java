@@ -41,7 +41,7 @@ record VerifyOptions(
               --install         Install missing system packages with apt-get; needs root. CI=true implies it.
               --subject NAME,...
                                 With --full or --all: test only these subjects of tools/subjects, such as dns.
-              --skip-quick      With --full: omit the tests that a plain ./verify runs.
+              --skip-quick      With --full: omit the tests that a plain ./verify runs, and reuse its build.
               --resume          Added to the last command: keep its seed, and omit the test classes that passed.
               --seed N|new      Seed of all searches (default: 0, and new with --all).
               -pl MODULE,...    Test only these modules. The modules that they depend on are built too.
@@ -181,8 +181,9 @@ record VerifyOptions(
         return flags.contains(flag);
     }
 
+    /** Returns the profile of the build that is tested. */
     BuildProfile profile() {
-        return level instanceof Level.Quick ? BuildProfile.QUICK : BuildProfile.CHECKS;
+        return level instanceof Level.Quick || has(Flag.SKIP_QUICK) ? BuildProfile.QUICK : BuildProfile.CHECKS;
     }
 
     boolean runsOnlyQuickTests() {

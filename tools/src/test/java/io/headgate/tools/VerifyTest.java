@@ -102,6 +102,16 @@ class VerifyTest {
     }
 
     @Test
+    void skipQuickTestsTheQuickBuildAndFailsWithTheChecksBesideIt() throws Exception {
+        String maven = "case \"$*\" in *-Pchecks*test-compile) exit %d ;; esac\n" + PASSES;
+
+        assertThat(verify(maven.formatted(0), "--full", "--skip-quick").exitCode())
+                .isZero();
+        assertThat(root.resolve("a/target/quick/surefire-reports")).isNotEmptyDirectory();
+        assertFails(verify(maven.formatted(1), "--full", "--skip-quick"), "the checks failed");
+    }
+
+    @Test
     void theReportsOfAnEarlierRunDoNotCount() throws Exception {
         assertThat(verify(PASSES).exitCode()).isZero();
 
