@@ -351,7 +351,7 @@
           <forkCount>${tests.at-a-time}</forkCount>
           <!-- Netty and its natives need the first two options. Those after -Xshare only save CPU time. -->
           <argLine>@{argLine} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Djdk.httpclient.allowRestrictedHeaders=host -Xshare:auto -XX:TieredStopAtLevel=${tests.compiler} -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dio.netty.jfr.enabled=false</argLine>
-          <systemPropertyVariables><headgate.test.build>${project.build.directory}</headgate.test.build></systemPropertyVariables>
+          <systemPropertyVariables><headgate.buildDirectory>${project.build.directory}</headgate.buildDirectory></systemPropertyVariables>
           <environmentVariables><PATH>${tests.path}</PATH></environmentVariables>
           <trimStackTrace>false</trimStackTrace>
           <!-- A test that waits for ever fails, and shows where all threads are, instead of holding up the others. -->

@@ -134,7 +134,7 @@ class LargeFleetTest {
     @EnabledIfSystemProperty(named = PREVIOUS, matches = ".+")
     void aNodeOfThePreviousReleaseJoinsRotatesTheSecretAndIsLost() throws Exception {
         Path file = directory.resolve("old.yaml");
-        List<String> command = QuickJava.headgate(
+        List<String> command = QuickJava.uncached(
                 List.of("-cp", System.getProperty(PREVIOUS) + "/server/target/headgate/lib/*"),
                 "run",
                 file.toString(),

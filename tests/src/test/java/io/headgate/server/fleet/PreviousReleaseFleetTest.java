@@ -117,7 +117,7 @@ final class PreviousReleaseFleetTest {
         }
         String jars =
                 Path.of(System.getProperty("headgate.previous")).toAbsolutePath() + "/server/target/headgate/lib/*";
-        var builder = new ProcessBuilder(QuickJava.headgate(
+        var builder = new ProcessBuilder(QuickJava.uncached(
                         List.of("-cp", jars, "-Dheadgate.launcher=" + launcher), arguments.toArray(String[]::new)))
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve(name + ".log").toFile());

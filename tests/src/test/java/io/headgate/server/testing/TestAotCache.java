@@ -25,7 +25,7 @@ final class TestAotCache {
     private static final AtomicInteger STARTS = new AtomicInteger();
 
     /** In the build directory. Java ignores the cache of another class path. */
-    private static final Path FILE = Path.of(System.getProperty("headgate.test.build", "target"), "tests.aot")
+    private static final Path FILE = Path.of(System.getProperty("headgate.buildDirectory", "target"), "tests.aot")
             .toAbsolutePath();
 
     private TestAotCache() {}
