@@ -243,7 +243,7 @@ final class SchemaTest {
         // The definition of a canary is a hash of its pool as it is written. The other two tell that a key is written.
         return configuration
                 .toString()
-                .replaceAll("front\\.yaml:[0-9]+:[0-9]+|(definition|extendsDrain|countsRelays)=\\w+", "");
+                .replaceAll("front\\.yaml:[0-9]+:[0-9]+|(definition|extendsDrain|countsAll)=\\w+", "");
     }
 
     private static JsonNode objectOf(KeyPositions.Place place) {

@@ -49,8 +49,8 @@ final class PoolCompiler {
     private static final int JITTER_PERCENT = 20;
     private static final int SPILL_OVER_PERCENT = 140;
 
-    /** A tunnel or TCP connection needs two file descriptors. */
-    private static final int MAX_RELAYS = FileDescriptorGuard.allowed() / 2;
+    /** Each tunnel, TCP connection or slow client needs two file descriptors. */
+    private static final int MAX_EXEMPT = FileDescriptorGuard.allowed() / 2;
 
     private final String ownSite;
     private final PersistenceSecretSource secret;
@@ -107,7 +107,7 @@ final class PoolCompiler {
                         config.limits().connections(),
                         config.limits().pending(),
                         config.limits().requests(),
-                        config.limits().countsRelays() ? 0 : MAX_RELAYS),
+                        config.limits().countsAll() ? 0 : MAX_EXEMPT),
                 SPILL_OVER_PERCENT,
                 isJudged);
         Pool.Protocol protocol = switch (config.protocol()) {

@@ -290,11 +290,11 @@ public record PoolConfig(
     /**
      * Per endpoint: open connections, requests waiting for one, requests running; each {@code 1..1000000}.
      *
-     * @param countsRelays whether tunnels, TCP connections and slow clients count towards them too
+     * @param countsAll whether tunnels, TCP connections and slow clients count towards them too
      */
-    public record Limits(int connections, int pending, int requests, boolean countsRelays) {
+    public record Limits(int connections, int pending, int requests, boolean countsAll) {
         public static final IntRange RANGE = new IntRange(1, 1_000_000);
-        public static final Limits DEFAULT = new Limits(1_000, 1_000, 1_000, /* countsRelays= */ false);
+        public static final Limits DEFAULT = new Limits(1_000, 1_000, 1_000, /* countsAll= */ false);
 
         public Limits {
             RANGE.check("connections", connections);

@@ -516,7 +516,7 @@ final class PoolReader {
                 section.integer("connections", otherwise.connections(), Limits.RANGE),
                 section.integer("pending", otherwise.pending(), Limits.RANGE),
                 section.integer("requests", otherwise.requests(), Limits.RANGE),
-                /* countsRelays= */ section.has("connections") || section.has("requests"));
+                /* countsAll= */ section.has("connections") || section.has("requests"));
     }
 
     private static RetryBudget retryBudget(YamlSection section) {

@@ -47,7 +47,7 @@ final class SafeDefaultsTest {
                         .pools()
                         .getFirst()
                         .limits()
-                        .countsRelays())
+                        .countsAll())
                 .isEqualTo(counts);
     }
 

@@ -19,7 +19,7 @@ import java.util.Objects;
 final class ServicePools {
     /** One pod may hold all WebSockets of an application. The number of local ports is the next limit. */
     private static final PoolConfig.Limits LIMITS =
-            new PoolConfig.Limits(25_000, 10_000, 25_000, /* countsRelays= */ true);
+            new PoolConfig.Limits(25_000, 10_000, 25_000, /* countsAll= */ true);
 
     /** Half of a Deployment's pods may stop before their EndpointSlice says so. */
     private static final PoolConfig.RetryBudget RETRY_BUDGET = new PoolConfig.RetryBudget(50, 100);

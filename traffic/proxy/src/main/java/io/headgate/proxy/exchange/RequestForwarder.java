@@ -146,8 +146,6 @@ public final class RequestForwarder extends TimerWheel.Timer
     private long readTimeoutNanos;
     /** Whether back-pressure has stopped the reading of the response. */
     private boolean isResponsePaused;
-    /** Whether the response has been paused at any time. */
-    private boolean hasSlowReader;
     /** Whether the route buffers responses and, once there is a head, whether this one is buffered. */
     private boolean buffersResponse;
     /** Whether only the pool's protocol asks for that. */
@@ -300,7 +298,6 @@ public final class RequestForwarder extends TimerWheel.Timer
         requestEnded = false;
         responseEnded = false;
         isResponsePaused = false;
-        hasSlowReader = false;
         wantsNewConnection = false;
         adopt(route, startNanos);
     }
@@ -611,7 +608,7 @@ public final class RequestForwarder extends TimerWheel.Timer
     private void updateExemption() {
         UpstreamStream to = stream;
         boolean awaitsBody = !requestComplete && to != null && to.writable();
-        selector.setExempt(state == State.TUNNEL || hasSlowReader || awaitsBody);
+        selector.setExempt(state == State.TUNNEL || isResponsePaused || awaitsBody);
     }
 
     /** Sends the buffered part of the request body, and its end if that has arrived. */
@@ -1089,7 +1086,6 @@ public final class RequestForwarder extends TimerWheel.Timer
     /** Stops reading the response. The client is now the bottleneck, and the downstream's write timeout applies. */
     void pauseResponse(UpstreamStream from) {
         isResponsePaused = true;
-        hasSlowReader = true;
         updateExemption();
         from.pauseResponse();
         disarmPhase();
@@ -1099,6 +1095,7 @@ public final class RequestForwarder extends TimerWheel.Timer
     void resumeResponse(UpstreamStream from) {
         if (isResponsePaused) {
             isResponsePaused = false;
+            updateExemption();
             restartReadTimeout();
         }
         from.resumeResponse();

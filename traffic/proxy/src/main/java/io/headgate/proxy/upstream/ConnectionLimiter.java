@@ -162,7 +162,7 @@ final class ConnectionLimiter<W extends ConnectionLimiter.Waiter> {
     }
 
     int maxExempt() {
-        return limits.relays();
+        return limits.exempt();
     }
 
     /** Stops counting a connection that has a permit, until {@link #endExemption}. */

@@ -16,6 +16,7 @@ import io.headgate.proxy.upstream.Pool;
 import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http3.Http3ErrorCode;
 import java.io.IOException;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -93,6 +94,27 @@ final class Http3SheddingTest extends Http3TestBase {
 
         assertThat(download.isOver()).isFalse();
         assertThat(download.reading(true).awaitComplete().body()).hasSize(bodyBytes);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void aDrainLetsASlowReaderReadTheAcknowledgedEndOfItsResponse() throws Exception {
+        int windowBytes = 64 << 10;
+        int bodyBytes = windowBytes + windowBytes / 8;
+        RawHttp3Connection reader = connect(new RawHttp3Connection.Options().streamWindow(windowBytes));
+        RawHttp3Connection.Stream download = reader.open();
+        download.reading(false);
+        download.headers(/* end= */ true, RawHttp2Connection.request("GET", "/bytes/" + bodyBytes));
+        await("the request", () -> memory.reservedBytes(MemoryUse.REQUESTS) > 0);
+        proxy.proxy().beginDrain();
+        await("the final GOAWAY", () -> reader.goAways().size() == 2);
+        download.readUntil(windowBytes / 2);
+        await("the end of the request", () -> memory.reservedBytes(MemoryUse.REQUESTS) == 0);
+
+        assertThat(proxy.proxy().awaitDrained(Duration.ofSeconds(1))).isFalse();
+
+        assertThat(download.reading(true).awaitComplete().body()).hasSize(bodyBytes);
+        assertThat(reader.awaitClose()).isEqualTo(Http3ErrorCode.H3_NO_ERROR.code());
     }
 
     private void awaitClosingOfAnIdleConnection() throws IOException {

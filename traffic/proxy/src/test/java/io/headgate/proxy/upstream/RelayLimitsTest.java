@@ -74,7 +74,7 @@ class RelayLimitsTest {
         try (var endpoint = new TcpEndpoint()) {
             proxy.proxy()
                     .swap(Layer4Snapshot.to(endpoint.address())
-                            .endpointLimits(new EndpointLimits(1, 1, 1, /* relays= */ 4))
+                            .endpointLimits(new EndpointLimits(1, 1, 1, /* exempt= */ 4))
                             .tcp());
             for (int round = 0; round < 2; round++) {
                 for (int i = 0; i < 5; i++) {
@@ -101,7 +101,7 @@ class RelayLimitsTest {
             }
             wire.readRest();
         })) {
-            proxy.serve(SnapshotBuilder.to(endpoint).endpointLimits(new EndpointLimits(1, 1, 1, /* relays= */ 100)));
+            proxy.serve(SnapshotBuilder.to(endpoint).endpointLimits(new EndpointLimits(1, 1, 1, /* exempt= */ 100)));
             for (int i = 0; i < 5; i++) {
                 RawHttp1Connection tunnel = proxy.connect().send("GET / HTTP/1.1\r\nHost: a\r\n" + upgrade);
                 sockets.add(tunnel::close);
@@ -115,30 +115,59 @@ class RelayLimitsTest {
         }
     }
 
-    @Test
-    void slowReadersLeaveTheLimitsToOtherRequests() throws Exception {
-        try (var endpoint = new ScriptedEndpoint((self, wire) -> {
+    /** Responds at once to {@code /small}, and otherwise with {@code parts} of 64 KiB of a body that never ends. */
+    private static ScriptedEndpoint downloads(int parts) throws IOException {
+        return new ScriptedEndpoint((self, wire) -> {
             if (self.receiveHead(wire).contains("/small")) {
                 wire.send("HTTP/1.1 200 OK\r\nContent-Length: 0\r\nConnection: close\r\n\r\n");
                 return;
             }
             wire.send("HTTP/1.1 200 OK\r\nContent-Length: 100000000000\r\n\r\n");
-            while (true) {
+            for (int i = 0; i < parts; i++) {
                 wire.send("x".repeat(64 << 10));
             }
-        })) {
-            proxy.serve(SnapshotBuilder.to(endpoint).endpointLimits(new EndpointLimits(1, 1, 1, /* relays= */ 100)));
-            for (int i = 0; i < 3; i++) {
-                RawHttp1Connection reader = proxy.connect().send("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
-                sockets.add(reader::close);
-                assertThat(reader.readHead()).startsWith("HTTP/1.1 200 ");
+            wire.readRest();
+        });
+    }
 
-                Await.until(
-                        "a small request",
-                        () -> proxy.exchange("GET /small HTTP/1.1\r\nHost: a\r\n\r\n")
-                                        .status()
-                                == 200);
+    /** Repeats a rejected request, because earlier downloads count while their sockets' buffers are growing. */
+    private RawHttp1Connection beginDownload() throws Exception {
+        List<RawHttp1Connection> attempts = new ArrayList<>();
+        Await.until("a download", () -> {
+            RawHttp1Connection reader = proxy.connect().send("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
+            sockets.add(reader::close);
+            attempts.add(reader);
+            return reader.readHead().startsWith("HTTP/1.1 200 ");
+        });
+        return attempts.getLast();
+    }
+
+    @Test
+    void slowReadersLeaveTheLimitsToOtherRequestsUpToTheirAllowance() throws Exception {
+        try (var endpoint = downloads(Integer.MAX_VALUE)) {
+            proxy.serve(SnapshotBuilder.to(endpoint).endpointLimits(new EndpointLimits(2, 1, 2, /* exempt= */ 3)));
+            for (int i = 0; i < 4; i++) {
+                var _ = beginDownload();
+                Await.until("a small request", () -> proxy.get("/small").status() == 200);
             }
+
+            var _ = beginDownload();
+
+            assertThat(proxy.get("/small").body()).contains("overloaded");
+        }
+    }
+
+    @Test
+    void aResponseCountsAgainOnceItWaitsForTheEndpoint() throws Exception {
+        int parts = 400; // More than the sockets' buffers take.
+        try (var endpoint = downloads(parts)) {
+            proxy.serve(SnapshotBuilder.to(endpoint).endpointLimits(new EndpointLimits(1, 1, 1, /* exempt= */ 100)));
+            RawHttp1Connection reader = beginDownload();
+            Await.until("a small request", () -> proxy.get("/small").status() == 200);
+
+            var _ = reader.read(parts << 16);
+
+            Await.until("a rejection", () -> proxy.get("/small").body().contains("overloaded"));
         }
     }
 
@@ -152,7 +181,7 @@ class RelayLimitsTest {
                 wire.readRest();
             }
         })) {
-            proxy.serve(SnapshotBuilder.to(endpoint).endpointLimits(new EndpointLimits(1, 1, 1, /* relays= */ 100)));
+            proxy.serve(SnapshotBuilder.to(endpoint).endpointLimits(new EndpointLimits(1, 1, 1, /* exempt= */ 100)));
             RawHttp1Connection upload = proxy.connect().send("PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\n\r\n");
             sockets.add(upload::close);
             RunningProxy.await("the upload", () -> endpoint.accepted() == 1);
