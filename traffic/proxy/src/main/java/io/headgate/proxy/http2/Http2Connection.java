@@ -844,24 +844,16 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     /**
      * Returns flow-control credit for {@code count} received bytes and any withheld earlier, unless the stream is
-     * paused. A client's paused stream also withholds connection credit, so that all such streams together buffer at
-     * most one connection window. An upstream connection does not, because many clients share it and the slowest must
-     * not block the others.
+     * paused. The connection always gets its credit, so that paused streams do not block the others.
      */
     void credit(@Nullable Http2Stream stream, int count) {
-        int returned = count;
         if (stream != null) {
             stream.withheld += count;
             if (!stream.isPaused()) {
-                returned += stream.withheldForConnection;
-                stream.withheldForConnection = 0;
                 creditStream(stream);
-            } else if (server) {
-                stream.withheldForConnection += count;
-                returned = 0;
             }
         }
-        withheld += returned;
+        withheld += count;
         if (withheld >= connectionWindow / 2) {
             sendConnectionWindowUpdate();
         }
@@ -1255,9 +1247,6 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
             sendQueue.remove(stream);
             stream.inSendQueue = false;
         }
-        int keptForConnection = stream.withheldForConnection;
-        stream.withheldForConnection = 0;
-        credit(null, keptForConnection);
         role.streamClosed();
     }
 }

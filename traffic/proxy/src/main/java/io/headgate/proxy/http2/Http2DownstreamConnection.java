@@ -35,7 +35,7 @@ public final class Http2DownstreamConnection implements Http2Connection.Role, Pr
     /** The time after which a drain sends the final GOAWAY even if the client has not acknowledged the PING. */
     private static final long DRAIN_PING_TIMEOUT_NANOS = 1_000_000_000L;
 
-    /** Bounds the request body data that is buffered for one client when endpoints are slow: 16 stream windows. */
+    /** Bounds only what is in transit. Each stream reserves its own window from the memory account. */
     private static final int CONNECTION_WINDOW_BYTES = 16 * Http2Constants.DEFAULT_WINDOW_BYTES;
 
     /**

@@ -25,8 +25,6 @@ abstract class Http2Stream extends TimerWheel.Timer {
     int receiveWindow;
     /** The received bytes not yet credited, because they are too few for a WINDOW_UPDATE or the stream is paused. */
     int withheld;
-    /** The part of {@link #withheld} that has not been credited to the connection window either. */
-    int withheldForConnection;
 
     private boolean isPaused;
     /** The peer has sent END_STREAM. */

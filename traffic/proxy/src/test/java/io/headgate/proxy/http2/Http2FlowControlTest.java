@@ -279,6 +279,27 @@ class Http2FlowControlTest {
         }
     }
 
+    @Test
+    void pausedUploadsReturnTheWindowOfTheirConnection() throws Exception {
+        try (RawHttp2Connection wire = gate.connect()) {
+            wire.roundTrip();
+            int window = 65_535 + wire.stream(0).window;
+            int total = 0;
+            for (int id = 1; id < 80; id += 2) {
+                wire.headers(id, false, RawHttp2Connection.request("POST", "/unread", "content-length: 100000000"));
+                for (int sent = 0; sent < 65_535 + wire.stream(id).window; ) {
+                    int count = Math.min(16_384, 65_535 + wire.stream(id).window - sent);
+                    wire.data(id, false, new byte[count]);
+                    sent += count;
+                    total += count;
+                    wire.roundTrip();
+
+                    assertThat(65_535 + wire.stream(0).window - total).isGreaterThanOrEqualTo(window / 2);
+                }
+            }
+        }
+    }
+
     /** Sends a body as the windows allow; the response's window is opened far enough. */
     private static void sendAll(RawHttp2Connection wire, int stream, byte[] body) throws IOException {
         wire.window(stream, body.length);
