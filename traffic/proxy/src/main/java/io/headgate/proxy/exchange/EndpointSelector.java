@@ -292,6 +292,7 @@ public final class EndpointSelector {
     /** Returns whether the endpoint of the current attempt is at one of its limits. */
     boolean isEndpointFull() {
         return state != null
+                && exemption == null
                 && (state.isFull(requirePool().pool().plan().config().limits().requests())
                         || upstream().isFull());
     }

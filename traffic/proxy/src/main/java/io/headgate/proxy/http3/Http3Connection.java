@@ -128,6 +128,8 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
     private final Task pollTimer = new Task(_ -> poll());
     private final Task readingTimer = new Task(_ -> poll());
     private final Task keepaliveTimer = new Task(this::keepAlive);
+    private final Task silenceTimer = new Task(this::checkSilence);
+    private final SilenceDetector silence;
     private final long keepaliveNanos;
     private final long maxUndecodedBytes;
 
@@ -164,6 +166,7 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
         worker = transport.worker();
         listener = transport.listener();
         client = clientAt(transport.peer());
+        silence = new SilenceDetector(transport, this::sendKeepalive);
         keepaliveNanos = Math.clamp(transport.idleTimeoutNanos() / 3, MIN_KEEPALIVE_NANOS, MAX_KEEPALIVE_NANOS);
         long maxSectionBytes = (long) HEAD_LIMIT_FACTOR * listener.limits().headBytes();
         maxUndecodedBytes = Math.max(MAX_UNDECODED_BYTES, 2 * maxSectionBytes);
@@ -234,6 +237,9 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
         }
         if (!keepaliveTimer.armed()) {
             worker.wheel().arm(keepaliveTimer, nowNanos + keepaliveNanos);
+        }
+        if (!silenceTimer.armed()) {
+            worker.wheel().arm(silenceTimer, nowNanos + CHECK_NANOS);
         }
         return true;
     }
@@ -416,8 +422,20 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
 
     private void keepAlive(long nowNanos) {
         if (!streams.isEmpty()) {
-            sendControl(new DefaultHttp3UnknownFrame(RESERVED_FRAME, Unpooled.EMPTY_BUFFER), /* isOptional= */ true);
+            sendKeepalive();
             worker.wheel().arm(keepaliveTimer, nowNanos + keepaliveNanos);
+        }
+    }
+
+    private void sendKeepalive() {
+        sendControl(new DefaultHttp3UnknownFrame(RESERVED_FRAME, Unpooled.EMPTY_BUFFER), /* isOptional= */ true);
+    }
+
+    private void checkSilence(long nowNanos) {
+        if (silence.step(streams.stream().anyMatch(stream -> stream.exchange().isAwaited()))) {
+            close(Http3ErrorCode.H3_EXCESSIVE_LOAD);
+        } else if (!streams.isEmpty()) {
+            worker.wheel().arm(silenceTimer, nowNanos + CHECK_NANOS);
         }
     }
 
@@ -499,7 +517,8 @@ public final class Http3Connection implements QuicApplication, ProxyWorker.Drain
     public void closed() {
         List.copyOf(streams).forEach(Http3Stream::connectionClosed);
         unblocked.clear();
-        List.of(idleTimer, pollTimer, readingTimer, keepaliveTimer).forEach(worker.wheel()::remove);
+        List.of(idleTimer, pollTimer, readingTimer, keepaliveTimer, silenceTimer)
+                .forEach(worker.wheel()::remove);
         formerClients.forEach(DownstreamConnection::closed);
         client.closed();
         worker.closed(this);

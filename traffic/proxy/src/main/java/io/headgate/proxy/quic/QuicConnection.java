@@ -165,6 +165,11 @@ public final class QuicConnection {
         return receivedNanos;
     }
 
+    /** Returns the number of packets that have been sent, including retransmissions. */
+    public long sentPackets() {
+        return channel().collectStats().getNow().sent();
+    }
+
     public boolean isClosed() {
         return isClosed;
     }

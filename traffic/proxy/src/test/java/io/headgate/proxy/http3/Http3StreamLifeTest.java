@@ -13,6 +13,7 @@ import static io.netty.handler.codec.http3.Http3ErrorCode.H3_REQUEST_INCOMPLETE;
 import static io.netty.handler.codec.http3.Http3ErrorCode.H3_REQUEST_REJECTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.balance.EndpointLimits;
 import io.headgate.proxy.filter.ExchangeListener;
 import io.headgate.proxy.filter.FilterResult;
 import io.headgate.proxy.filter.RequestQueue;
@@ -294,6 +295,26 @@ final class Http3StreamLifeTest extends Http3TestBase {
             if (recovers) {
                 assertThat(stream.awaitComplete().status()).isEqualTo(204);
             }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aClientThatHasVanishedFreesItsPlaceInAFullPoolWhileAQuietOneKeepsIt() throws Exception {
+        configuration.listenerTimeouts(LONG, LONG, LONG).endpointLimits(new EndpointLimits(2, 1, 2));
+        try (var gateway = new UdpForwarder(quicAddress(proxy.serve(configuration)));
+                var vanishing =
+                        new RawHttp3Connection.Options().idleTimeout(LONG).connect(gateway.address())) {
+            ClientStream quiet = connect().get("/hold");
+            Channel held = endpoint.held();
+            var _ = vanishing.get("/hold");
+            var _ = endpoint.held();
+
+            gateway.dropReplies(true);
+
+            awaitStreams(proxy, 1);
+            respond(held);
+            assertThat(quiet.awaitComplete().status()).isEqualTo(204);
         }
     }
 
