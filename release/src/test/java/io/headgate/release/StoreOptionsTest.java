@@ -158,7 +158,7 @@ final class StoreOptionsTest {
                 + " echo $compiler_options";
 
         assertThat(Shell.run(home, Map.of(), List.of("sh", "-euc", script)).ok())
-                .contains("-Xms24m", "-XX:CICompilerCount=2")
+                .contains("-Xms24m", "-XX:CICompilerCount=2", "-Dio.netty.allocator.chunkReuseQueueCapacity=4")
                 .doesNotContain("AOTCompileEagerly");
     }
 

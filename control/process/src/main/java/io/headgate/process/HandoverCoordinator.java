@@ -44,8 +44,8 @@ public final class HandoverCoordinator {
     /** The anonymous memory of a proxy with TLS at the peak of its warm-up. */
     private static final long WARM_UP_BYTES = 136L << 20;
 
-    /** No successor needs less, and one that starts without this room can get the old process killed. */
-    private static final long MIN_SUCCESSOR_BYTES = 56L << 20;
+    /** What a successor without a warm-up takes before it serves. The reserve is for its first clients. */
+    private static final long MIN_SUCCESSOR_BYTES = 80L << 20;
 
     /** With the longest warm-up, this stays below the ten minutes that the packaged unit allows for a reload. */
     private static final Duration PENDING_CHANGE_TIMEOUT = Duration.ofMinutes(3);
@@ -159,7 +159,7 @@ public final class HandoverCoordinator {
         manager.reloading("handing over to a new process", System.nanoTime());
         awaitPendingChange(say);
         CgroupMemory memory = cgroup.get();
-        if (tickUnlessShortOf(memory, MIN_SUCCESSOR_BYTES) instanceof Input.Failed(var why)) {
+        if (unlessShortOf(memory, MIN_SUCCESSOR_BYTES, new Input.Tick()) instanceof Input.Failed(var why)) {
             reportFailure(why);
             return why;
         }
@@ -168,8 +168,10 @@ public final class HandoverCoordinator {
             attempt.carryOut(handover, handover.begin(System.nanoTime()));
             while (!handover.isOver()) {
                 Input input = isStopped ? new Input.Stopped() : attempt.next();
-                if (input instanceof Input.Tick && handover.state() == HandoverStateMachine.State.STARTING) {
-                    input = tickUnlessShortOf(memory, /* moreBytes= */ 0);
+                boolean isGrowing = handover.state() == HandoverStateMachine.State.STARTING
+                        || handover.state() == HandoverStateMachine.State.PREPARING;
+                if (isGrowing && (input instanceof Input.Tick || input instanceof Input.Serves)) {
+                    input = unlessShortOf(memory, /* moreBytes= */ 0, input);
                 }
                 attempt.carryOut(handover, handover.step(input, System.nanoTime()));
             }
@@ -195,10 +197,10 @@ public final class HandoverCoordinator {
         return shortage == null;
     }
 
-    private static Input tickUnlessShortOf(CgroupMemory memory, long moreBytes) {
+    private static Input unlessShortOf(CgroupMemory memory, long moreBytes, Input input) {
         String shortage = memory.shortage(moreBytes);
         return shortage == null
-                ? new Input.Tick()
+                ? input
                 : new Input.Failed("there is too little memory for two processes: " + shortage
                         + ". Raise the limit, or restart the node instead.");
     }

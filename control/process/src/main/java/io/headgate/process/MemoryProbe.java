@@ -104,11 +104,13 @@ public final class MemoryProbe {
         usages.add(new CgroupMemory.Usage(maxRamBytes, ownBytes));
         long limitBytes = Long.MAX_VALUE;
         long capacityBytes = Long.MAX_VALUE;
+        long freeBytes = Long.MAX_VALUE;
         long otherBytes = 0;
         for (CgroupMemory.Usage usage : usages) {
             long others = Math.max(0, usage.usedBytes() - ownBytes);
             long capacity = capacityBytes(usage.limitBytes(), others);
             limitBytes = Math.min(limitBytes, usage.limitBytes());
+            freeBytes = Math.min(freeBytes, usage.limitBytes() - usage.usedBytes());
             if (capacity < capacityBytes) {
                 capacityBytes = capacity;
                 otherBytes = others;
@@ -125,6 +127,7 @@ public final class MemoryProbe {
         Runtime runtime = Runtime.getRuntime();
         var reading = new MemoryReading(
                 limitBytes,
+                freeBytes,
                 new Ceiling(ownBytes, capacityBytes),
                 new Ceiling(direct.getTotalCapacity(), maxDirectBytes / 100 * (100 - FREE_HEAP_PERCENT)),
                 new Ceiling(liveBytes, runtime.maxMemory() / 100 * (100 - FREE_HEAP_PERCENT)));

@@ -96,6 +96,18 @@ class HandoverCoordinatorTest {
         }
     }
 
+    /** A new process that fills the cgroup after it has received the sockets, and then serves. */
+    static final class Grows {
+        private Grows() {}
+
+        public static void main(String[] statistics) throws IOException {
+            try (HandoverClient before = Objects.requireNonNull(HandoverClient.of(System.getenv()))) {
+                Files.writeString(Path.of(statistics[0]), "anon " + (240 << 20));
+                before.serves((_, _) -> {}, () -> {});
+            }
+        }
+    }
+
     /** Writes down what it is told, and cannot open its member again either. */
     private static final class Node implements HandoverCoordinator.Node {
         final List<String> told = new ArrayList<>();
@@ -237,11 +249,24 @@ class HandoverCoordinatorTest {
     }
 
     @Test
+    void aNewProcessThatFillsTheCgroupWhileItPreparesDoesNotTakeOver() throws IOException {
+        launch(Grows.class);
+        var node = new Node();
+        HandoverCoordinator coordinator =
+                inCgroupOf256MiB(node, List.of(folder.resolve("memory.stat").toString()));
+        useMebibytes(60);
+
+        assertThat(coordinator.handOver(/* isWarmUpAllowed= */ true, _ -> {}))
+                .startsWith("there is too little memory for two processes");
+        assertThat(node.told).contains("hold").doesNotContain("pause");
+    }
+
+    @Test
     void noProcessIsStartedInACgroupThatHasNoRoomForIt() throws IOException {
         System.setProperty(LaunchArguments.LAUNCHER, "/bin/sh");
         Path started = folder.resolve("started");
         HandoverCoordinator coordinator = inCgroupOf256MiB(new Node(), List.of("-c", ": >\"$0\"", started.toString()));
-        useMebibytes(200);
+        useMebibytes(160);
 
         assertThat(coordinator.handOver(/* isWarmUpAllowed= */ true, _ -> {}))
                 .startsWith("there is too little memory for two processes");
@@ -266,7 +291,7 @@ class HandoverCoordinatorTest {
     private void launch(Class<?> main) throws IOException {
         Path launcher = Files.writeString(folder.resolve("launcher"), """
             #!/bin/sh
-            exec '%s' --enable-native-access=ALL-UNNAMED -cp '%s' '%s'
+            exec '%s' --enable-native-access=ALL-UNNAMED -cp '%s' '%s' "$@"
             """.formatted(
                 Path.of(System.getProperty("java.home"), "bin", "java"), PackedClassPath.get(), main.getName()));
         Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));

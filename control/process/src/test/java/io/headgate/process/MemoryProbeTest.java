@@ -58,6 +58,7 @@ final class MemoryProbeTest {
         MemorySample sample = probe(Long.MAX_VALUE).sample(System.nanoTime());
         assertThat(sample.reading().limitBytes()).isEqualTo(limit * MIB);
         assertThat(sample.reading().process()).isEqualTo(new Ceiling(120 * MIB, capacity * MIB));
+        assertThat(sample.reading().freeBytes()).isEqualTo((limit - 120 - others) * MIB);
         assertThat(sample.socketBytes()).isEqualTo(20 * MIB);
         assertThat(sample.otherBytes()).isEqualTo(others * MIB);
     }

@@ -18,7 +18,8 @@ final class PressureEpisodeTest {
 
     private static MemorySample sample(long usedMib, long oldMib) {
         var heap = new Ceiling(0, 160 * MIB);
-        var reading = new MemoryReading(256 * MIB, new Ceiling(usedMib * MIB, 200 * MIB), heap, heap);
+        var reading = new MemoryReading(
+                256 * MIB, /* freeBytes= */ 256 * MIB, new Ceiling(usedMib * MIB, 200 * MIB), heap, heap);
         return new MemorySample(reading, usedMib * MIB, 0, oldMib * MIB, 0, 0);
     }
 

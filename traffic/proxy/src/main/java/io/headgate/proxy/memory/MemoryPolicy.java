@@ -9,6 +9,7 @@ package io.headgate.proxy.memory;
  * <ul>
  *   <li>Traffic keeps a small floor. If a store or another program takes the memory, rejecting every download would
  *       not bring it back. The floor also ends the pressure with the load, however slowly allocators return memory.
+ *       It shrinks with the last free memory, because each burst that it admits may leave the process larger.
  *   <li>Beyond {@link MemoryPressure#CLOSE}, the limits fall only by further growth. Closing connections does not lower
  *       the next measurement, so the same excess would be charged again until no connection is left.
  * </ul>
@@ -23,6 +24,12 @@ final class MemoryPolicy {
 
     /** The floor as a fraction of the node's size. Transfers that it admits may take several times their estimates. */
     private static final int FLOOR_DIVISOR = 64;
+
+    /** The floor of FULL in those fractions. Closing connections has to keep up with new ones. */
+    private static final int FULL_FLOORS = 6;
+
+    /** The fraction of the floor that is left when no memory is free. */
+    private static final int LAST_FLOOR_DIVISOR = 8;
 
     /** About this fraction of a reservation is in the heap. */
     private static final int HEAP_DIVISOR = 8;
@@ -81,7 +88,7 @@ final class MemoryPolicy {
             long room = room(reading, unmeasuredBytes, LEVELS[i]);
             long limit =
                     LEVELS[i].isAtLeast(MemoryPressure.CLOSE) ? closeLimit + room - closeRoom : reservedBytes + room;
-            limits[i] = Math.max(limit, floorBytes(LEVELS[i], sizeBytes));
+            limits[i] = Math.max(limit, floorBytes(LEVELS[i], sizeBytes, reading.freeBytes()));
         }
         for (int i = LEVELS.length - 2; i > 0; i--) {
             limits[i] = Math.min(limits[i], limits[i + 1]);
@@ -90,9 +97,10 @@ final class MemoryPolicy {
         return new Limits(limits, cacheShare, sizeBytes);
     }
 
-    /** That of FULL is far above the others, because closing connections has to keep up with new ones. */
-    private static long floorBytes(MemoryPressure level, long sizeBytes) {
-        return sizeBytes / FLOOR_DIVISOR * (level == MemoryPressure.FULL ? 12 : level.ordinal() + 1) / 2;
+    private static long floorBytes(MemoryPressure level, long sizeBytes, long freeBytes) {
+        long wholeBytes = sizeBytes / FLOOR_DIVISOR;
+        long unitBytes = Math.clamp(freeBytes / FULL_FLOORS, wholeBytes / LAST_FLOOR_DIVISOR, wholeBytes);
+        return level == MemoryPressure.FULL ? unitBytes * FULL_FLOORS : unitBytes * (level.ordinal() + 1) / 2;
     }
 
     private static long room(MemoryReading reading, long unmeasuredBytes, MemoryPressure level) {

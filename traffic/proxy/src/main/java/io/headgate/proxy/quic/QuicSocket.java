@@ -2,7 +2,6 @@ package io.headgate.proxy.quic;
 
 import io.headgate.proxy.l4.KernelDropMonitor;
 import io.headgate.proxy.l4.UdpMessageBatch;
-import io.headgate.proxy.l4.UdpSockets;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelException;
@@ -82,7 +81,7 @@ final class QuicSocket implements EpollIoHandle {
 
     /** Passes the waiting datagrams to the receiver, which must not be on the stack. */
     void read() {
-        ByteBuf payloads = worker.datagramBuffer(UdpSockets.BATCH_BYTES);
+        ByteBuf payloads = worker.datagramBuffer(UdpMessageBatch.SIZE * MAX_DATAGRAM_BYTES);
         int count = UdpMessageBatch.SIZE;
         for (int batch = 0; isReading && batch < BATCHES_PER_ITERATION && count == UdpMessageBatch.SIZE; batch++) {
             count = incoming.receive(socket.intValue(), payloads.memoryAddress(), MAX_DATAGRAM_BYTES);

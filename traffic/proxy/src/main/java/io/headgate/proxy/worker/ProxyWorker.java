@@ -779,9 +779,12 @@ public final class ProxyWorker {
         return buffer;
     }
 
-    /** Returns the buffer that UDP listeners receive into, which has a memory address. The first call sets its size. */
+    /** Returns the buffer that UDP listeners receive into, which has a memory address and at least that size. */
     public ByteBuf datagramBuffer(int size) {
-        if (datagramBuffer == null) {
+        if (datagramBuffer == null || datagramBuffer.capacity() < size) {
+            if (datagramBuffer != null) {
+                datagramBuffer.release();
+            }
             datagramBuffer = allocator.directBuffer(size, size);
         }
         return datagramBuffer;

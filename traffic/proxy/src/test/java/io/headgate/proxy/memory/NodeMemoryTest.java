@@ -24,7 +24,8 @@ final class NodeMemoryTest {
 
     private boolean measure(long units) {
         nowNanos += SECOND / 10;
-        return memory.update(new MemoryReading(1000 * UNIT, using(units), UNUSED, UNUSED), nowNanos);
+        return memory.update(
+                new MemoryReading(1000 * UNIT, /* freeBytes= */ 1000 * UNIT, using(units), UNUSED, UNUSED), nowNanos);
     }
 
     private void reserve(long units) {
@@ -58,7 +59,10 @@ final class NodeMemoryTest {
     @CsvSource({"910, 0, 0, REJECT", "0, 860, 0, SLOW", "0, 0, 810, NARROW", "740, 740, 740, NONE"})
     void theScarcestMemoryDecides(long process, long direct, long heap, MemoryPressure expected) {
         reserve(100);
-        memory.update(new MemoryReading(1000 * UNIT, using(process), using(direct), using(heap)), 0);
+        memory.update(
+                new MemoryReading(
+                        1000 * UNIT, /* freeBytes= */ 1000 * UNIT, using(process), using(direct), using(heap)),
+                0);
         assertThat(memory.pressure()).isEqualTo(expected);
     }
 
@@ -82,6 +86,16 @@ final class NodeMemoryTest {
         reserve(-290);
         measure(1100);
         assertThat(memory.pressure()).isEqualTo(MemoryPressure.NONE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, NONE", "36, NARROW", "18, CLOSE", "0, FULL"})
+    void theFloorShrinksWithTheLastFreeMemory(long freeUnits, MemoryPressure expected) {
+        memory.update(new MemoryReading(1000 * UNIT, freeUnits * UNIT, using(1100), UNUSED, UNUSED), 0);
+        reserve(1);
+        assertThat(memory.pressure()).isEqualTo(MemoryPressure.NONE);
+        memory.add(MemoryUse.QUEUES, 10_900_000);
+        assertThat(memory.pressure()).isEqualTo(expected);
     }
 
     @Test

@@ -77,7 +77,9 @@ final class WorkerMemoryTest {
         var unused = new MemoryReading.Ceiling(0, 1_000_000_000);
         var process = new MemoryReading.Ceiling(952_500_000, 1_000_000_000);
         for (int i = 0; i < 20; i++) {
-            account.update(new MemoryReading(1_000_000_000, process, unused, unused), nowNanos);
+            account.update(
+                    new MemoryReading(1_000_000_000, /* freeBytes= */ 1_000_000_000, process, unused, unused),
+                    nowNanos);
             run(1, steady);
         }
         assertThat(closed).containsExactly("download 99", "download 98", "download 97");

@@ -25,8 +25,12 @@ public final class TestPressure {
         var unused = new Ceiling(0, CAPACITY_BYTES);
         var process = new Ceiling(CAPACITY_BYTES / 100 * (level.percent() + 2), CAPACITY_BYTES);
         // The first forgets an earlier excess.
-        memory.update(new MemoryReading(LIMIT_BYTES, unused, unused, unused), System.nanoTime());
-        memory.update(new MemoryReading(LIMIT_BYTES, process, unused, unused), System.nanoTime());
+        memory.update(
+                new MemoryReading(LIMIT_BYTES, /* freeBytes= */ LIMIT_BYTES, unused, unused, unused),
+                System.nanoTime());
+        memory.update(
+                new MemoryReading(LIMIT_BYTES, /* freeBytes= */ LIMIT_BYTES, process, unused, unused),
+                System.nanoTime());
         return memory;
     }
 }

@@ -201,7 +201,10 @@ final class CompressedBodyTest {
     void aGzipStreamThatGivesUpItsEncoderAtEachFlushIsOneValidMember() throws IOException {
         var unused = new MemoryReading.Ceiling(0, 1 << 30);
         shared.memory().add(MemoryUse.QUEUES, 1 << 29);
-        shared.update(new MemoryReading(1 << 30, new MemoryReading.Ceiling(1 << 30, 1 << 30), unused, unused), 0);
+        shared.update(
+                new MemoryReading(
+                        1 << 30, /* freeBytes= */ 1 << 30, new MemoryReading.Ceiling(1 << 30, 1 << 30), unused, unused),
+                0);
         var random = new Random(1);
         CompressedBody body = body(new Encoding(ContentCoding.GZIP, 5));
         var plain = new ByteArrayOutputStream();
