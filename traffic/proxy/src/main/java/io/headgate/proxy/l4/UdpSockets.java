@@ -10,7 +10,7 @@ import java.net.InetSocketAddress;
 /** Opens the UDP sockets of listeners, for use with a {@link UdpMessageBatch}. */
 public final class UdpSockets {
     /** The size of the buffer that a batch is received into. */
-    public static final int BATCH_BYTES = UdpMessageBatch.SIZE * IoTransport.MAX_DATAGRAM_BYTES;
+    static final int BATCH_BYTES = UdpMessageBatch.SIZE * IoTransport.MAX_DATAGRAM_BYTES;
 
     /** Holds datagrams while the loop is busy. The kernel caps it at {@code net.core.rmem_max}. */
     static final int RECEIVE_BUFFER_BYTES = 4 << 20;

@@ -310,7 +310,7 @@ final class Http3StreamLifeTest extends Http3TestBase {
             var _ = vanishing.get("/hold");
             var _ = endpoint.held();
 
-            gateway.dropReplies(true);
+            gateway.cutAfter(0);
 
             awaitStreams(proxy, 1);
             respond(held);
