@@ -142,6 +142,12 @@ class ConsolePagesTest {
     }
 
     @Test
+    void aNodesPageShowsItsMemoryAccountAndWhatItHasShed() throws Exception {
+        assertThat(admin.await("node?name=" + node.name(), "Memory by use").text())
+                .contains("Memory pressure none", "heap measured ", "queues reserved ", "closed-busy 0");
+    }
+
+    @Test
     void theRolloutPageListsTheBackendCanaries() throws Exception {
         fleet.apply("""
             hosts:

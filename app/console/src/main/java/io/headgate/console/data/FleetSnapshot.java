@@ -54,6 +54,7 @@ public final class FleetSnapshot implements FleetData {
             "writers",
             "backend_canaries",
             "memory_uses",
+            "nodes_memory_shed",
             "tasks",
             "drills");
 

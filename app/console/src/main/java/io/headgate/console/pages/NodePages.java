@@ -98,7 +98,7 @@ final class NodePages {
         }
         List<DataRow> uses = request.fleet().rows().where("memory_uses", "node", name);
         if (!uses.isEmpty()) {
-            view.add(memory(uses));
+            view.add(memory(uses)).add(shed(request.fleet().rows().where("nodes_memory_shed", "node", name)));
         }
         return view.add(table(
                 request,
@@ -111,6 +111,13 @@ final class NodePages {
                 .column("Use", row -> Cell.of(row.text("use")))
                 .column("Kind", row -> Cell.of(row.text("kind")))
                 .column("Size", row -> Cell.of(Formats.bytes(row.count("bytes"))));
+    }
+
+    private static DataTable<DataRow> shed(List<DataRow> counts) {
+        return new DataTable<>("Shed for lack of memory", counts)
+                .keyedBy(row -> row.text("what"))
+                .column("Action", row -> Cell.of(row.text("what")))
+                .number("Count", row -> Cell.of(row.count("count")));
     }
 
     private static DataTable<DataRow> anycast(List<DataRow> addresses) {
