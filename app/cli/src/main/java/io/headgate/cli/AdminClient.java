@@ -255,6 +255,9 @@ public final class AdminClient {
             return "cannot connect to " + address + ". Check that a node is running with admin: { bind: \"" + address
                     + "\" }.";
         }
+        if (failure instanceof SocketTimeoutException) {
+            return address + ": " + ErrorText.of(failure) + ". The node may be overloaded or unreachable.";
+        }
         return failure instanceof WrongSchemeException
                 ? String.valueOf(failure.getMessage())
                 : address + ": " + ErrorText.of(failure) + ". Check that this is a node's admin address.";
