@@ -88,7 +88,7 @@ final class Http3SheddingTest extends Http3TestBase {
         awaitClosingOfAnIdleConnection();
         awaitClosingOfAnIdleConnection();
         download.readUntil(windowBytes / 2);
-        await("the end of the request", () -> memory.reservedBytes(MemoryUse.REQUESTS) == 0);
+        await("the rest to be sent", () -> memory.reservedBytes(MemoryUse.QUEUES) == 0);
 
         awaitClosingOfAnIdleConnection();
 
@@ -105,11 +105,11 @@ final class Http3SheddingTest extends Http3TestBase {
         RawHttp3Connection.Stream download = reader.open();
         download.reading(false);
         download.headers(/* end= */ true, RawHttp2Connection.request("GET", "/bytes/" + bodyBytes));
-        await("the request", () -> memory.reservedBytes(MemoryUse.REQUESTS) > 0);
+        await("the rest to be queued", () -> memory.reservedBytes(MemoryUse.QUEUES) > 0);
         proxy.proxy().beginDrain();
         await("the final GOAWAY", () -> reader.goAways().size() == 2);
         download.readUntil(windowBytes / 2);
-        await("the end of the request", () -> memory.reservedBytes(MemoryUse.REQUESTS) == 0);
+        await("the rest to be sent", () -> memory.reservedBytes(MemoryUse.QUEUES) == 0);
 
         assertThat(proxy.proxy().awaitDrained(Duration.ofSeconds(1))).isFalse();
 
