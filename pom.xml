@@ -495,7 +495,8 @@
               <forceLegacyJavacApi>true</forceLegacyJavacApi>
               <compilerArgs>
                 <arg>-Werror</arg>
-                <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-requires-transitive-automatic</arg>
+                <!-- No "path": a module with only tests has a class directory that does not exist. -->
+                <arg>-Xlint:all,-path,-processing,-serial,-classfile,-requires-automatic,-requires-transitive-automatic</arg>
                 <arg>-XDprocloader=io.headgate.tools.ReusedPluginLoader</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>

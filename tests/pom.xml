@@ -43,17 +43,6 @@
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
   </dependencies>
 
-  <build>
-    <plugins>
-      <!-- There are no main classes, so their directory on the class path does not exist. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration><compilerArgs combine.children="append"><arg>-Xlint:-path</arg></compilerArgs></configuration>
-      </plugin>
-    </plugins>
-  </build>
-
   <profiles>
     <!-- Fixtures of other modules' tests. A build without tests, such as the launcher's, does not have these jars. -->
     <profile>
