@@ -44,7 +44,7 @@ public final class HandoverCoordinator {
     /** The anonymous memory of a proxy with TLS at the peak of its warm-up. */
     private static final long WARM_UP_BYTES = 136L << 20;
 
-    /** What a successor without a warm-up takes before it serves. The reserve is for its first clients. */
+    /** The estimated memory of a successor that starts without a warm-up, before its first request. */
     private static final long MIN_SUCCESSOR_BYTES = 80L << 20;
 
     /** With the longest warm-up, this stays below the ten minutes that the packaged unit allows for a reload. */

@@ -3,8 +3,8 @@ package io.headgate.proxy.http3;
 import io.headgate.proxy.quic.QuicConnection;
 
 /**
- * Finds out whether a client has vanished while others wait for the places of its requests. QUIC reports that only
- * after the idle timeout. Confined to one event loop.
+ * Detects an unresponsive client while its requests occupy a full endpoint. QUIC itself reports that only after the
+ * idle timeout. Confined to one event loop.
  */
 final class SilenceDetector {
     /** Counts steps rather than time, because an acknowledgement may be waiting for a busy event loop. */

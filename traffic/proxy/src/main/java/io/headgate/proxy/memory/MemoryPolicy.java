@@ -25,7 +25,7 @@ final class MemoryPolicy {
     /** The floor as a fraction of the node's size. Transfers that it admits may take several times their estimates. */
     private static final int FLOOR_DIVISOR = 64;
 
-    /** The floor of FULL in those fractions. Closing connections has to keep up with new ones. */
+    /** The floor of FULL as a multiple of that fraction. It is high, so that closing keeps up with new connections. */
     private static final int FULL_FLOORS = 6;
 
     /** The fraction of the floor that is left when no memory is free. */
